@@ -164,3 +164,32 @@ test('a crashed service is restarted beside a failed stop whose node cannot be f
   cluster.fenceWorks = true;
   expect(cluster.run(120_000, () => cluster.where('db').join() === 'n2')).toBe(true);
 });
+
+test.each([
+  ['clone-min', `${monitored('base')}\nclone bases base meta clone-min=3\norder after Mandatory: bases app`],
+  ['require-all=false', `${on('a', 'n3')}\n${on('b', 'n3')}\norder after Mandatory: [ a b ] app`],
+])('instances on a lost node stop nothing, and permit no start by %s', (_, text) => {
+  const cluster = new StackCluster(`${on('app', 'n1')}\n${text}`);
+  cluster.loseUnfenced('n3');
+  expect(cluster.where('app')).toEqual(['n1']);
+  cluster.crash('n1', 'app');
+  cluster.run(10_000);
+  expect(cluster.where('app')).toEqual([]);
+});
+
+test('a resource that a lost node keeps in place still repels its anti-colocated partner', () => {
+  const cluster = new StackCluster(`${on('db', 'n3')}\n${on('a', 'n1')}\n${on('b', 'n2')}
+order after Mandatory: db a\ncolocation apart -inf: a b`);
+  cluster.loseUnfenced('n3');
+  cluster.load('node n2 attributes standby=on', 10_000);
+  expect([cluster.where('a'), cluster.where('b')]).toEqual([['n1'], []]);
+});
+
+test('services are restarted beside a node that was lost in maintenance', () => {
+  const cluster = new StackCluster(`${replicatedDatabase()}\n${on('web', 'n1')}`);
+  cluster.load('node n3 attributes maintenance=true');
+  cluster.loseUnfenced('n3');
+  for (const id of ['db', 'web']) cluster.crash('n1', id);
+  cluster.run(10_000);
+  expect([cluster.primaries('db'), cluster.where('web')]).toEqual([['n1'], ['n1']]);
+});

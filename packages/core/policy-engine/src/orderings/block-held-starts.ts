@@ -1,4 +1,6 @@
+import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { blockAction } from './block-unsafe-starts.ts';
@@ -15,6 +17,8 @@ export function blockHeldStarts(
   dependencies: Dependencies,
 ): void {
   const hasLost = state.nodes.some(({ lost, running }) => lost && running.length > 0);
+  for (const action of hasLost ? state.actions : [])
+    if (action.is(ActionFlag.minRunnable)) holdIfTooFew(action);
   for (const instance of state.allResources) {
     if (!instance.isPrimitive || !instance.managed) continue;
     for (const each of hasLost ? dependencies.of(instance) : []) holdIfLost(instance, each);
@@ -25,14 +29,37 @@ export function blockHeldStarts(
 
 function holdIfLost(instance: ResourceInstance, dependency: Dependency): void {
   const lost = dependency.kind === 'colocation' ? undefined : lostProvider(dependency);
-  if (lost === undefined) return;
+  if (lost !== undefined) hold(instance, lost, dependency.isOfPromoted);
+}
+
+/** Holds what waits for `clone-min` or `require-all=false`, if only lost instances make up the number. */
+function holdIfTooFew({ before, after, requiredRunnableBefore }: Action): void {
+  const lost = before
+    .filter(({ flags, first }) => (flags & OrderFlag.minRunnable) !== 0 && first.is(ActionFlag.runnable))
+    .map(({ first: { resource, task } }) => {
+      const needsPromoted = task.startsWith('promote');
+      return resource && lostProvider({ provider: resource, kind: 'order', needsPromoted });
+    });
+  const cause = lost.find((each) => each !== undefined);
+  if (cause === undefined || lost.filter((each) => each === undefined).length >= requiredRunnableBefore)
+    return;
+  for (const { resource, task } of after)
+    if (task === 'start' || task === 'promote')
+      for (const instance of resource?.primitives() ?? []) hold(instance, cause, task === 'promote');
+}
+
+function hold(instance: ResourceInstance, lost: ResourceInstance, isOfPromoted: boolean): void {
   const reason = `it depends on ${lost.configured.id}, which waits for ${lost.runningOn.at(-1)?.name} to be fenced`;
-  if (dependency.isOfPromoted) instance.promoteHold ??= reason;
+  if (isOfPromoted) instance.promoteHold ??= reason;
   else instance.startHold ??= reason;
 }
 
 /** Returns the lost instance on which a dependency rests. A clone satisfies it with any other instance. */
-function lostProvider({ provider, kind, needsPromoted }: Dependency): ResourceInstance | undefined {
+function lostProvider({
+  provider,
+  kind,
+  needsPromoted,
+}: Pick<Dependency, 'provider' | 'kind' | 'needsPromoted'>): ResourceInstance | undefined {
   const serving = provider
     .primitives()
     .filter(({ nextRole }) => (needsPromoted ? nextRole === Role.promoted : nextRole > Role.stopped));

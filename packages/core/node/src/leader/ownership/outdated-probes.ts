@@ -24,6 +24,8 @@ export class OutdatedProbes {
   readonly #schedule: TransitionSchedule;
   /** The unmanaged resources in the newest transition, and the configuration from which it was computed. */
   #planned: { readonly unmanaged: ReadonlySet<string>; readonly configIndex: number } | undefined;
+  /** The losses of nodes in maintenance for which the idle resources have been recorded. */
+  readonly #noted = new Set<string>();
   #reviewed = '';
   #isEnding = false;
 
@@ -52,11 +54,14 @@ export class OutdatedProbes {
     );
     this.#planned = { unmanaged, configIndex };
     this.#reviewed = '';
-    // In the maintenance of the lost node itself, anything may have been started there.
-    const wasInMaintenance = nodes.some(
-      ({ name, maintenance }) => maintenance && lost.some((each) => each.name === name),
-    );
-    const idle = wasInMaintenance ? [...idsOf(instances)].filter((id) => !this.#isFoundRunning(id)) : [];
+    // In the maintenance of the lost node itself, anything may have been started there. What still ran elsewhere at the
+    // loss is not recorded when it fails later.
+    const losses = lost
+      .filter((each) => nodes.some(({ name, maintenance }) => maintenance && each.name === name))
+      .map(({ name, incarnation, sinceMs }) => `${name} ${incarnation} ${sinceMs}`);
+    const isNewLoss = losses.some((each) => !this.#noted.has(each));
+    for (const each of losses) this.#noted.add(each);
+    const idle = isNewLoss ? [...idsOf(instances)].filter((id) => !this.#isFoundRunning(id)) : [];
     this.#mark(
       [...unmanaged, ...idle].filter((id) => !lost.every((each) => unprobed.isUnprobedBy(each, id))),
     );
