@@ -18,12 +18,14 @@ import { createInternalConstraints } from './internal-constraints/internal-const
 import { applyNodeCriteria } from './node-criteria/apply-node-criteria.ts';
 import { banCrashLoops, type CrashLoopBan } from './node-criteria/crash-loop-bans.ts';
 import { delayFailbacks } from './node-criteria/failback-delay.ts';
+import { followFixedPartners } from './node-criteria/fixed-partners.ts';
 import { applyHealth } from './node-criteria/health.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
 import { Dependencies } from './orderings/dependencies.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
 import { costlyBans } from './review/costly-bans.ts';
 import { avoidFutileStops, type FutileStops, findFutileStops, hasObstacles } from './review/futile-stops.ts';
+import { fenceStuck, stuckWithoutTicket } from './review/lost-tickets.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
 import { unpackAbsentNodes } from './unpack/absent-nodes.ts';
@@ -54,12 +56,17 @@ export function computeTransition(input: ClusterInformation, options: ComputeOpt
 /** Returns a plan that interrupts no healthy instance in vain. Each round exempts at least one more instance. */
 function feasiblePlan(input: ClusterInformation, options: ComputeOptions, lifted: ReadonlySet<string>): Plan {
   let corrections: Corrections = { lifted, unplaced: new Map(), kept: new Map() };
-  for (;;) {
-    const plan = computeOnce(input, options, corrections);
+  let plan = computeOnce(input, options, corrections);
+  const stuck = plan.dependencies ? stuckWithoutTicket(plan.state, plan.dependencies) : [];
+  if (stuck.length > 0) {
+    corrections = { ...corrections, stuck: new Set(stuck) };
+    plan = computeOnce(input, options, corrections);
+  }
+  for (; ; plan = computeOnce(input, options, corrections)) {
     const found = plan.dependencies && findFutileStops(plan.state, plan.dependencies, corrections.unplaced);
     if (!found || found.unplaced.size + found.kept.size === 0) return plan;
     corrections = {
-      lifted,
+      ...corrections,
       unplaced: new Map([...corrections.unplaced, ...found.unplaced]),
       kept: new Map([...corrections.kept, ...found.kept]),
     };
@@ -70,6 +77,8 @@ function feasiblePlan(input: ClusterInformation, options: ComputeOptions, lifted
 interface Corrections extends FutileStops {
   /** The keys of the crash loop bans that would cost a service. */
   readonly lifted: ReadonlySet<string>;
+  /** The ids of the instances whose nodes are fenced, because a ticket cannot be given up otherwise. */
+  readonly stuck?: ReadonlySet<string>;
   /** The ids of resources that must not live-migrate, regardless of `allow-migrate`. */
   readonly unmoved?: ReadonlySet<string>;
 }
@@ -91,6 +100,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   state.recordScores = options.scores ?? true;
   applyHealth(state);
   unpackConstraints(state);
+  if (corrections.stuck) fenceStuck(state, corrections.stuck);
   // Read the current state here: a missing ticket may freeze resources while constraints are unpacked, and later stages
   // only decide the next state. Nothing is known of the instances on lost nodes, so they are not reported as active.
   const instances = instanceStates(state);
@@ -104,6 +114,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   state.avoided = bans.filter(({ instances }) => instances.length > 0);
   createInternalConstraints(state);
   const dependencies = hasObstacles(state) ? new Dependencies(state) : undefined;
+  if (dependencies) followFixedPartners(state);
   handleConfigurationChanges(state);
   // Pacemaker stops a healthy resource for a move even if the start must wait for fencing; Holdfast defers the stop.
   const healthy = state.pacemakerCompatible ? undefined : healthyInstances(state);

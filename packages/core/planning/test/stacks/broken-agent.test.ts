@@ -101,3 +101,50 @@ ${monitored('small', 'utilization memory=1')}`,
   cluster.run(8000);
   expect([cluster.where('big'), cluster.where('small')]).toEqual([[], ['n1']]);
 });
+
+test('a node is fenced if a broken agent keeps another resource from giving up its ticket', () => {
+  const cluster = new StackCluster(`${monitored('fs')}\n${monitored('app')}\ngroup shop fs app
+location home shop 100: n3\nrsc_ticket site main: fs loss-policy=stop`);
+  const setGranted = (granted: string) => {
+    cluster.submit({ kind: 'siteTicket', id: 'main', change: { granted }, origin: 'test' });
+    cluster.run(5000);
+  };
+  setGranted('true');
+  cluster.brokenAgents.add('n3 app');
+  cluster.run(3000);
+  expect([cluster.where('fs'), cluster.fenceRuns]).toEqual([['n3'], []]);
+  setGranted('false');
+  expect(cluster.where('fs')).toEqual([]);
+});
+
+describe('a mandatory colocation of a resource with a broken agent', () => {
+  test('keeps its partner off the node', () => {
+    const text = `${monitored('a')}\n${monitored('b')}\nlocation home a 100: n1\nlocation other b 50: n2`;
+    const cluster = new StackCluster(`${text}\ncolocation apart -inf: a b`, ['n1', 'n2']);
+    cluster.brokenAgents.add('n1 a');
+    cluster.run(3000);
+    cluster.load('node n2 attributes standby=on', 5000);
+    expect([cluster.where('a'), cluster.where('b')]).toEqual([['n1'], []]);
+  });
+
+  test('keeps a primary that crashes twice on the node', () => {
+    const cluster = new StackCluster(replicatedDatabase());
+    cluster.brokenAgents.add('n1 address');
+    for (let crash = 0; crash < 2; crash++) {
+      cluster.run(4000);
+      cluster.crash('n1', 'db');
+    }
+    cluster.run(8000);
+    expect([cluster.primaries('db'), cluster.where('address')]).toEqual([['n1'], ['n1']]);
+  });
+
+  test('leads no address to its clone instance, while another one works', () => {
+    const cluster = new StackCluster(`${monitored('web')}\nclone webs web\n${monitored('ip')}
+location first ip 100: n1\nlocation second ip 50: n3\ncolocation with inf: ip webs`);
+    cluster.brokenAgents.add('n3 web');
+    cluster.run(3000);
+    cluster.kill('n1', true);
+    cluster.run(15_000);
+    expect(cluster.where('ip')).toEqual(['n2']);
+  });
+});

@@ -3,6 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { parseRole, Role } from '../state/role.ts';
 import { keepInPlace, leaveUnplaced } from '../steps/obstacles.ts';
+import { dependentsOfEvicted, lacksTicket } from './lost-tickets.ts';
 import { isBlockedFrom, requires, willBePromoted, willRun } from './outcome.ts';
 
 /*
@@ -55,12 +56,8 @@ export function findFutileStops(
     const cause = [...dependencies.closureOf([instance])].find(({ startHold }) => startHold !== undefined);
     if (cause) unplaced.set(instance.id, describe(instance, cause));
   }
-  // The provider on a lost node has no stop that would take its dependents along, yet the site must give them up.
-  for (const instance of instances.filter((each) => !earlier.has(each.id) && isHealthy(each))) {
-    const provider = dependencies.providersOf(instance).find((each) => each.isLost && isEvicted(each));
-    if (provider)
-      unplaced.set(instance.id, `it depends on ${provider.configured.id}, which lacks its ticket`);
-  }
+  for (const [id, reason] of dependentsOfEvicted(instances.filter(isHealthy), dependencies))
+    if (!earlier.has(id)) unplaced.set(id, reason);
   const interrupted = instances.filter(
     (each) => isHealthy(each) && (requires(each, 'stop') || requires(each, 'demote')),
   );
@@ -161,23 +158,6 @@ function isRecovered(instance: ResourceInstance): boolean {
   return (
     managed &&
     (failed || runningOn.some(({ unclean }) => unclean) || (runningOn.length === 0 && willRun(instance)))
-  );
-}
-
-/** Returns the dependencies of an instance and its parents on tickets that the site does not hold. */
-function missingTickets({ tickets, parent }: ResourceInstance): ResourceInstance['tickets'] {
-  const own = tickets.filter(({ ticket }) => !ticket.granted || ticket.standby);
-  return parent === undefined ? own : [...own, ...missingTickets(parent)];
-}
-
-function lacksTicket(instance: ResourceInstance): boolean {
-  return missingTickets(instance).length > 0;
-}
-
-/** Returns whether an instance must give up its present role for lack of a ticket. */
-function isEvicted(instance: ResourceInstance): boolean {
-  return missingTickets(instance).some(
-    ({ lossPolicy, role }) => lossPolicy !== 'freeze' && (role !== Role.promoted || instance.role === role),
   );
 }
 

@@ -3,7 +3,6 @@ import type { ClusterState } from '../../state/cluster-state.ts';
 import type { LossPolicy, TicketDependency } from '../../state/constraints.ts';
 import type { ResourceInstance } from '../../state/resource-instance.ts';
 import { parseRole, Role } from '../../state/role.ts';
-import { canFence } from '../../steps/fence-action.ts';
 import { fenceNode } from '../../steps/fence-node.ts';
 import { adjustScoreEverywhere } from '../../steps/locations.ts';
 import { findTicket, TICKET_SOURCES } from '../tickets.ts';
@@ -81,8 +80,6 @@ function enforce(state: ClusterState, resource: ResourceInstance, dependency: Ti
     return;
   }
   const roleMatches = role === Role.unknown || role === resource.role;
-  if (resource.hasBrokenAgent && (policy === 'stop' || (policy === 'demote' && roleMatches)))
-    fenceForStop(state, resource);
   switch (policy) {
     case 'stop':
       ban();
@@ -98,14 +95,6 @@ function enforce(state: ClusterState, resource: ResourceInstance, dependency: Ti
         if (!forPromoted) ban();
       } else if (roleMatches) loseTicket(state, resource, dependency);
   }
-}
-
-/** Another site may take the ticket at any time, so an instance that its agent cannot stop costs its node (rule 27). */
-function fenceForStop(state: ClusterState, { id, obstacle, runningOn }: ResourceInstance): void {
-  // Without an obstacle, it is the operator who has unmanaged the resource.
-  for (const node of obstacle === undefined ? [] : runningOn)
-    if (canFence(state, node))
-      fenceNode({ state }, node, `${id} has lost its ticket, and its agent cannot stop it`, false);
 }
 
 /** Applies `loss-policy` to an active resource: either freezes it, or bans it and fences its nodes. */

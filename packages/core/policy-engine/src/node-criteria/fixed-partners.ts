@@ -1,0 +1,80 @@
+import { INFINITY_SCORE } from '@holdfast/model';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { Colocation } from '../state/constraints.ts';
+import type { NodeInstance } from '../state/node-instance.ts';
+import type { ResourceInstance } from '../state/resource-instance.ts';
+import { Role } from '../state/role.ts';
+import { addLocation, adjustScore } from '../steps/locations.ts';
+import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
+
+/*
+ * A mandatory colocation is normally met by placing its dependent. If an obstacle keeps the dependent where it is, the
+ * primary must meet it instead. No instance is taken from a node on which it works.
+ */
+
+export function followFixedPartners(state: ClusterState): void {
+  for (const colocation of state.colocations) {
+    if (colocation.internal || Math.abs(colocation.score) < INFINITY_SCORE) continue;
+    followDependent(state, colocation);
+    if (colocation.score > 0) avoidUnknownPrimaries(state, colocation);
+  }
+}
+
+function followDependent(state: ClusterState, colocation: Colocation): void {
+  const { dependent, dependentRole, primary, primaryRole, score, nodeAttribute } = colocation;
+  const fixed = dependent
+    .primitives()
+    .filter(({ obstacle, role }) => obstacle && (dependentRole !== Role.promoted || role === Role.promoted));
+  const placeOf = (node: NodeInstance) => (nodeAttribute ? node.attributes.get(nodeAttribute) : node.name);
+  const places = new Set(
+    fixed.flatMap(({ runningOn }) => runningOn.filter(({ online }) => online)).map(placeOf),
+  );
+  // A clone can serve the dependent and still run elsewhere.
+  if (places.size === 0 || (score > 0 && primary.isCollective && primaryRole !== Role.promoted)) return;
+  const nodes = state.nodes.filter(
+    (node) => places.has(placeOf(node)) === score < 0 && !worksOn(primary, node, primaryRole),
+  );
+  const relation = score > 0 ? 'must run with it' : 'must not run with it';
+  ban(state, primary, primaryRole, nodes, `${dependent.id} ${relation}, and cannot be moved`);
+}
+
+/** An instance whose agent cannot run may have died unnoticed, so a dependent starts beside another one if it can. */
+function avoidUnknownPrimaries(state: ClusterState, { dependent, dependentRole, primary }: Colocation): void {
+  if (!primary.isClone || dependent.top(true).isCollective) return;
+  const unknown = primary
+    .primitives()
+    .flatMap(({ hasBrokenAgent, runningOn }) => (hasBrokenAgent ? runningOn : []));
+  if (unknown.length === 0) return;
+  if (!state.nodes.some((node) => node.online && !unknown.includes(node) && worksOn(primary, node))) return;
+  const nodes = unknown.filter(
+    (node) => !dependent.primitives().some(({ runningOn }) => runningOn.includes(node)),
+  );
+  ban(state, dependent, dependentRole, nodes, `the agent of ${primary.id} cannot run on the node`);
+}
+
+function worksOn(resource: ResourceInstance, node: NodeInstance, wanted: Role = Role.unknown): boolean {
+  return resource
+    .primitives()
+    .some(
+      ({ runningOn, failed, role }) =>
+        runningOn.includes(node) && !failed && (wanted !== Role.promoted || role === wanted),
+    );
+}
+
+function ban(
+  state: ClusterState,
+  resource: ResourceInstance,
+  role: Role,
+  nodes: readonly NodeInstance[],
+  reason: string,
+): void {
+  const id = `${DESCRIBED_SOURCE}${reason}`;
+  if (role === Role.promoted)
+    addLocation(state, {
+      id,
+      resource,
+      role,
+      nodes: nodes.map((node) => ({ node, score: -INFINITY_SCORE })),
+    });
+  else for (const node of nodes) adjustScore(resource, node, -INFINITY_SCORE, id);
+}
