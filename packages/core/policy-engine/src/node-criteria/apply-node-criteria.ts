@@ -20,18 +20,21 @@ export function applyNodeCriteria(state: ClusterState): void {
   for (const resource of state.resources) {
     if (resource.exclusiveDiscovery) for (const node of state.nodes) restrictDiscovery(resource, node);
   }
-  for (const resource of state.resources) applyStickiness(state, resource);
+  // The load is balanced only once it is known what becomes of a lost node, so that nothing moves twice.
+  const least = state.nodes.some(({ lost }) => lost) ? 1 : 0;
+  for (const resource of state.resources) applyStickiness(state, resource, least);
 }
 
 /** Adds stickiness if a resource is managed and active on exactly one node where it is still allowed. */
-function applyStickiness(state: ClusterState, resource: ResourceInstance): void {
-  for (const child of resource.children) applyStickiness(state, child);
+function applyStickiness(state: ClusterState, resource: ResourceInstance, least: number): void {
+  for (const child of resource.children) applyStickiness(state, child, least);
   if (resource.children.length > 0) return;
-  if (!resource.managed || resource.stickiness < 1 || resource.runningOn.length !== 1) return;
+  const stickiness = Math.max(least, resource.stickiness);
+  if (!resource.managed || stickiness < 1 || resource.runningOn.length !== 1) return;
   const node = resource.runningOn[0] as NodeInstance;
   // In an opt-in cluster the resource may no longer be allowed on its current node.
   if (!state.options.symmetric && !resource.allowed.has(node.index)) return;
-  adjustScore(resource, node, resource.stickiness, 'stickiness');
+  adjustScore(resource, node, stickiness, 'stickiness');
 }
 
 /** Bans a resource, or its whole anonymous clone, from nodes where it reached `migration-threshold`. */
