@@ -122,13 +122,15 @@ describe('the checkers catch a node that breaks a rule', () => {
   });
 
   it('rules 6 and 7: an unacknowledged incarnation executes commands meant for an earlier one', () => {
-    expect(commandsForEarlierIncarnation(1)).toEqual([]);
+    // The seed decides whether a delayed command or the admission of the new incarnation comes first.
+    const findings = () => [1, 2, 3].flatMap(commandsForEarlierIncarnation);
+    expect(findings()).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
     replace(LocalMember.prototype, 'startsRefused', () => null);
     // The node still refuses a start for which its own log has no grant.
-    expect(commandsForEarlierIncarnation(1)).toEqual([]);
+    expect(findings()).toEqual([]);
     replace(LocalMember.prototype, 'notGranted', () => null);
-    expect(commandsForEarlierIncarnation(1)).toContain('S9-zero-authority');
+    expect(findings()).toContain('S9-zero-authority');
   });
 
   it('rule 7: a node executes commands that newer ones have overtaken', () => {
