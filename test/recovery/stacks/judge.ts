@@ -107,7 +107,7 @@ export class StepJudge {
     this.#wrongActions.push(complaint('disordered', text));
   }
 
-  /** L13. A service that has made room for another is not sacrificed, unless that one could have stayed where it was. */
+  /** L13. A service that has made room for another is not sacrificed, unless that one had no need to move. */
   #isSacrificed(instance: Instance, running: Instances, now: Possibilities): boolean {
     if (running.has(instance) || !now.isMissing(instance.id)) return false;
     if (!this.#facts.healthyNodes().includes(instance.node)) return false;
@@ -135,7 +135,7 @@ export class StepJudge {
     return objection === undefined ? [] : [complaint('misplaced', `${id} runs on ${node} ${objection}`)];
   }
 
-  /** With high stickiness, only a failure, an order to leave or an additional instance makes the cluster move anything. */
+  /** With high stickiness, only a failure, an order to leave or a new instance makes the cluster move anything. */
   #hadCauseToMove(id: string, running: Instances): boolean {
     const { standby, hasTicket } = this.#facts;
     const before = this.#before.nodesOf(id);

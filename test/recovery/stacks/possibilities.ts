@@ -44,7 +44,7 @@ export class Possibilities {
     return earlier.every((each) => moved.#canStart(each)) ? moved : undefined;
   }
 
-  /** Returns the constraint that an instance on this node breaks. A provider that cannot be examined counts as there. */
+  /** Returns the constraint that an instance breaks. A provider that cannot be examined counts as there. */
   objectionTo({ id, node }: Instance): string | undefined {
     const { held, stuck, hasTicket } = this.#facts;
     const service = this.#service(id);

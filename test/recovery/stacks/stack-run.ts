@@ -98,7 +98,7 @@ class StackRun {
   #makeUnstartable(instance: Instance): void {
     this.#facts.unstartable.add(instance);
     this.#cluster.setStartable(instance, false);
-    // The cluster cannot know that an instance would not start again, so it must find out before it is judged for a stop.
+    // The cluster cannot know that an instance would not start again, so it must find out before it is judged.
     this.#kill(instance);
   }
 

@@ -30,7 +30,7 @@ export class FenceBeforeRecoverChecker {
     holders.set(host, { host, generation });
   }
 
-  /** Called when a stop succeeded, a probe found the resource not running, or its agent could not even begin a start. */
+  /** Called when a stop succeeded, a probe found the resource not running, or its agent could not begin a start. */
   foundStopped(host: string, resource: string): void {
     this.#owners.get(resource)?.delete(host);
   }
