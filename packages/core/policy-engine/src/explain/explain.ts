@@ -58,7 +58,7 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   if (!known) return 'no location constraint allows this node';
   const ofMember = describeMemberObstacle(resource, node);
   if (ofMember !== undefined) return ofMember;
-  if (resource.obstacle !== undefined) return resource.obstacle;
+  if (resource.obstacle !== undefined && score > -INFINITY_SCORE) return resource.obstacle;
   if (score <= -INFINITY_SCORE) {
     const bans = contributions.filter((part) => part.score <= -INFINITY_SCORE).map(({ source }) => source);
     const later =
