@@ -50,7 +50,7 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
       if (failed.length > 0) found[resource] = { nodes: failed, earlier: [] };
       continue;
     }
-    const eligible = bans.filter(({ sources }) => sources.every((source) => FAILURE_SOURCES.has(source)));
+    const eligible = eligibleAmong(bans);
     // The policy engine lifts the bans for crash loops when they cover every node.
     const hasLooped = (node: string) =>
       !instance.meta.has('migration-threshold') &&
@@ -81,6 +81,23 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
   return found;
 }
 
+/** The sources of the scores that bar a resource from one node. */
+interface NodeBans {
+  readonly node: string;
+  readonly sources: readonly string[];
+}
+
+/** Returns the nodes from which only failures keep a resource. If they leave its group no node, all such nodes count. */
+function eligibleAmong(bans: readonly NodeBans[]): NodeBans[] {
+  const isFailure = (source: string) => FAILURE_SOURCES.has(source);
+  const direct = bans.filter(({ sources }) => sources.every(isFailure));
+  if (direct.length > 0) return direct;
+  return bans.filter(
+    ({ sources }) =>
+      sources.some(isFailure) && sources.every((each) => isFailure(each) || each === '#group-members'),
+  );
+}
+
 /**
  * Returns whether only its own failure keeps an anonymous instance off a node. The ban covers the whole clone, so the
  * node also counts as full, and the other members of a cloned group are banned too.
@@ -88,7 +105,7 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
 function isBarredInstance(
   { failedOperations, nodesByName }: PolicyResult['state'],
   instance: ResourceInstance,
-  { node, sources }: { readonly node: string; readonly sources: readonly string[] },
+  { node, sources }: NodeBans,
 ): boolean {
   const own = sources.filter((source) => source !== '#instances' && source !== '#group-members');
   if (own.length === 0 || own.some((source) => !FAILURE_SOURCES.has(source) || source === STOP_FAILED))

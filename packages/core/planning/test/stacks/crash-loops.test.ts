@@ -53,6 +53,15 @@ ${monitored('mail')} ${load}\nlocation home shop 100: n1\nrsc_defaults resource-
     expect(['db', 'app', 'mail'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n2']]);
   });
 
+  test('returns if it cannot start itself after swapping places with an anti-colocated service', () => {
+    const other = `${monitored('mail')}\ncolocation apart -inf: shop mail\nrsc_defaults resource-stickiness=1000`;
+    const cluster = new StackCluster(`${SHOP}\n${other}`, PAIR);
+    cluster.faults.set('n2 start db', 1);
+    crashTwice(cluster, 'app');
+    cluster.run(30_000);
+    expect(['db', 'app', 'mail'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n2']]);
+  });
+
   test('may use its node again after it has been stable, which takes longer after each failure there', () => {
     const cluster = new StackCluster(SHOP, PAIR);
     let offsetMs = 0;
@@ -127,4 +136,21 @@ describe('after a power failure whose storage returns late', () => {
     expect(cluster.run(90_000, () => cluster.where('mount').length === 2)).toBe(true);
     expect(cluster.takeInterruptions().filter((line) => line.startsWith('n2'))).toEqual([]);
   });
+});
+
+test('a group is retried although the failures of its last member leave it no node with room', () => {
+  const load = 'utilization cpu=1';
+  const cluster = new StackCluster(
+    `node n1 ${load}\nnode n2 ${load}\nproperty placement-strategy=utilization
+${monitored('mail', `${load} meta priority=1`)}\nlocation mail-home mail 100: n1
+${monitored('db', load)}\n${monitored('app')}\ngroup shop db app`,
+    PAIR,
+  );
+  cluster.faults.set('n2 start app', 1);
+  cluster.crash('n2', 'app');
+  cluster.run(5000);
+  expect(cluster.where('db')).toEqual([]);
+  cluster.faults.clear();
+  cluster.run(30_000);
+  expect(['mail', 'db', 'app'].map((id) => cluster.where(id))).toEqual([['n1'], ['n2'], ['n2']]);
 });

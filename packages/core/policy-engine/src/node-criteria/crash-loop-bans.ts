@@ -62,7 +62,7 @@ export function banCrashLoops(state: ClusterState, lifted: ReadonlySet<string>):
       for (const { subject, apply, ...ban } of avoidances(state, id, instances, node)) {
         const key = `${subject} ${node.name}`;
         if (lifted.has(returnKey(key)))
-          for (const each of instances) adjustScore(each, node, INFINITY_SCORE, NEEDED_HERE);
+          for (const each of instances) adjustScore(each.top(), node, INFINITY_SCORE, NEEDED_HERE);
         if (lifted.has(key)) continue;
         apply();
         bans.push({ key, subject, instances: [], id, node, isOld, ...ban });

@@ -22,13 +22,18 @@ export function costlyBans(
   const subjects = [...Map.groupBy(bans, ({ subject }) => subject).values()];
   // A resource without any node needs no trial.
   const homeless = subjects.filter(([ban]) => ban?.instances.some(({ assignedTo }) => !assignedTo));
-  if (homeless.length > 0) return homeless.flatMap((own) => candidatesOf(own)[0] ?? []);
+  if (homeless.length > 0) {
+    const keys = homeless.flatMap((own) => candidatesOf(own)[0] ?? []);
+    const lifted = planWithout(keys).state;
+    const trials = runsEverything(lifted) ? [] : returns(homeless.flat()).map((each) => [...keys, ...each]);
+    return trials.find((each) => servedBy(planWithout(each).state) > servedBy(lifted)) ?? keys;
+  }
   if (bans.length === 0 || runsEverything(state)) return [];
   const served = servedBy(state);
   const helps = (keys: readonly string[]) => servedBy(planWithout(keys).state) > served;
   const trials = subjects.length > MAX_TRIALS ? [] : subjects.flatMap(candidatesOf);
   const together = subjects.length > 1 ? [bans.map(({ key }) => key)] : [];
-  return [...trials, ...together, ...returns(bans).slice(0, MAX_TRIALS)].find(helps) ?? [];
+  return [...trials, ...together, ...returns(bans)].find(helps) ?? [];
 }
 
 /**
@@ -38,6 +43,7 @@ export function costlyBans(
 function returns(bans: readonly CrashLoopBan[]): string[][] {
   return bans
     .filter(({ instances: [first] }) => first !== undefined && !first.top().isCollective)
+    .slice(0, MAX_TRIALS)
     .map(({ key }) => [key, returnKey(key)]);
 }
 
