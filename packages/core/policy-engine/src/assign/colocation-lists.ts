@@ -122,15 +122,15 @@ function inheritsBundleConstraints(
 
 /**
  * Returns whether the dependent's preferences may affect the primary: if `influence` is true or the primary is
- * inactive. A healthy active container is never moved because of its connection. A dependent on a lost node has no
- * choice, and therefore no preferences.
+ * inactive. A healthy active container is never moved because of its connection. A dependent that cannot be acted
+ * on has no choice, and therefore no preferences.
  */
 export function hasInfluence(
   colocation: Colocation,
   primary: ResourceInstance = colocation.primary,
 ): boolean {
   const { dependent } = colocation;
-  if (dependent.isLost && !dependent.isCollective) return false;
+  if ((dependent.isLost || dependent.obstacle !== undefined) && !dependent.isCollective) return false;
   if (
     dependent.allowRemoteRemotes &&
     dependent.isRemoteConnection &&
