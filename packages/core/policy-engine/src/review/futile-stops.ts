@@ -122,14 +122,20 @@ function strandedBy(
   barrier: ResourceInstance | undefined,
 ): ResourceInstance | undefined {
   if (comesBack(instance) || chain.some((each) => isDisabled(each) && !anchors.has(each))) return undefined;
-  return chain.find(isObstacle) ?? (barrier && anchors.get(barrier));
+  // The hold of an active instance costs it no node, so it is not the cause if the instance has none.
+  const isCause = (each: ResourceInstance) =>
+    isObstacle(each) &&
+    (instance.assignedTo !== undefined || each.obstacle !== undefined || !isHealthy(each));
+  return chain.find(isCause) ?? (barrier && anchors.get(barrier));
 }
 
 /** Returns whether the service of an instance will be available again. In a clone, another instance may provide it. */
 function comesBack(instance: ResourceInstance): boolean {
   if (isBlockedFrom(instance, 'stop')) return false;
-  const { role, unique, assignedTo, configured } = instance;
-  if (role !== Role.promoted && (unique || assignedTo !== undefined)) return willRun(instance);
+  const { role, unique, assignedTo, configured, parent } = instance;
+  const staysInPart =
+    parent?.isGroup === true && parent.children.some(({ obstacle }) => obstacle !== undefined);
+  if (role !== Role.promoted && (unique || staysInPart || assignedTo !== undefined)) return willRun(instance);
   const siblings = instance
     .top()
     .primitives()
