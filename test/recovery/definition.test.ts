@@ -2,13 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../cluster/random/random-numbers.ts';
 import { causesFor, matches, surprisesOf } from './expected-failures.ts';
 import { Situation } from './situation.ts';
-import { STACK_CELLS, stackNameOf } from './stacks/table.ts';
 import { CELLS, type Cell, coveringSample, nameOf, smallSample } from './table.ts';
 
 const DB = { id: 'db', guarantee: 'exclusivity' } as const;
 const ADDRESS = { id: 'address', guarantee: 'availability' } as const;
-
-const NAMES = [...CELLS.map(nameOf), ...STACK_CELLS.map(stackNameOf)];
 
 const cellNamed = (name: string) => CELLS.find((cell) => nameOf(cell) === name) as Cell;
 
@@ -59,7 +56,7 @@ describe('the expected failures', () => {
     const patterns = Object.values(causesFor(driver)).flatMap(({ cells }) =>
       cells.map((line) => line.split(' ')[0] ?? ''),
     );
-    expect(patterns.filter((pattern) => !NAMES.some((name) => matches(pattern, name)))).toEqual([]);
+    expect(patterns.filter((pattern) => !CELLS.some((cell) => matches(pattern, nameOf(cell))))).toEqual([]);
   });
 
   it('of one driver do not hold for the other', () => {

@@ -21,11 +21,6 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       'A removed node that boots with its store and without a network starts a resource that has since become exclusive.',
     cells: ['*/removed/*/new-guarantee twice'],
   },
-  'stuck-cloned-group': {
-    description:
-      'Standby stops the later members of a cloned group on a node where a broken agent keeps an earlier member.',
-    cells: ['stack/read-only-clones/broken-agent/standby sacrificed'],
-  },
 };
 
 export interface ExpectedSymptom {
