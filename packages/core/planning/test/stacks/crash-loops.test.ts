@@ -154,3 +154,18 @@ ${monitored('db', load)}\n${monitored('app')}\ngroup shop db app`,
   cluster.run(30_000);
   expect(['mail', 'db', 'app'].map((id) => cluster.where(id))).toEqual([['n1'], ['n2'], ['n2']]);
 });
+
+test('a primary is restarted once, and without a failure, when the clone below it crashes', () => {
+  const cluster = new StackCluster(`${replicatedDatabase('notify=true interleave=true')}\n${monitored('disk')}
+clone disks disk meta interleave=true\norder disk-first Mandatory: disks dbs\ncolocation on-disk inf: dbs disks`);
+  cluster.crash('n1', 'disk');
+  cluster.run(8000);
+  expect(cluster.takeInterruptions()).toEqual([
+    'n1 stop address',
+    'n1 demote db',
+    'n1 stop db',
+    'n1 stop disk',
+  ]);
+  expect(cluster.status().failures.map(({ resource }) => resource)).toEqual(['disk']);
+  expect([cluster.primaries('db'), cluster.where('address')]).toEqual([['n1'], ['n1']]);
+});

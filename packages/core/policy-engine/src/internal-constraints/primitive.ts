@@ -21,7 +21,10 @@ export function constrainPrimitive(state: ClusterState, resource: ResourceInstan
   );
   if (resource.top().promotable || resource.role > Role.unpromoted) {
     orderResources(state, resource, 'demote', resource, 'stop', OrderFlag.promotedThenImpliesFirst);
-    orderResources(state, resource, 'start', resource, 'promote', OrderFlag.unrunnableFirstBlocks);
+    // Pacemaker omits the promotion if only an ordering restarts a promoted instance, whose monitor then fails.
+    const again =
+      state.pacemakerCompatible || resource.role !== Role.promoted ? 0 : OrderFlag.firstImpliesThen;
+    orderResources(state, resource, 'start', resource, 'promote', OrderFlag.unrunnableFirstBlocks | again);
   }
   // A history must not be deleted while a probe on the same node rewrites it.
   orderResources(
