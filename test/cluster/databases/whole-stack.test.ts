@@ -50,7 +50,8 @@ describe.skipIf(reason)('PostgreSQL, an application and its address', { timeout:
 
   const holder = (id: string) => until(`${id} to run`, PROMISE_MS, () => cluster.holderOf(id));
   const report = async (id: string) => (await cluster.status()).resources.find((each) => each.id === id);
-  const crash = (node: string, id: string) => cluster.machine(node).script(`kill -9 $(cat /run/${id}.pid)`);
+  const pidOf = async (node: string, id: string) =>
+    (await cluster.machine(node).exec('cat', `/run/${id}.pid`)).trim();
   const breakAgent = (node: string) => cluster.machine(node).script('echo if > /srv/shop-agent.local');
   const agentIsBroken = () =>
     until('the broken agent', 30_000, async () => (await report('app'))?.isAgentBroken);
@@ -124,8 +125,10 @@ describe.skipIf(reason)('PostgreSQL, an application and its address', { timeout:
     const others = names.filter((name) => name !== node).map((name) => cluster.machine(name));
     for (const other of others) await other.script('touch /srv/unstartable-worker');
     for (let crashes = 0; crashes < 2; crashes++) {
-      await crash(node, 'app');
-      await until('a failed order', 30_000, () => answers.at(-1) === 'failed');
+      // The recovery can be over between two orders.
+      const pid = await pidOf(node, 'app');
+      await cluster.machine(node).exec('kill', '-9', pid);
+      await until('a restart', PROMISE_MS, async () => (await pidOf(node, 'app')) !== pid);
       await expectOrders();
     }
     expect(await holder('front')).toBe(node);
@@ -179,8 +182,9 @@ property placement-strategy=utilization`);
     });
 
     test('recover from a crash of the primary', async () => {
+      const seen = answers.length;
       await databases.killServer((await databases.promoted()) ?? '');
-      await until('a failed order', 30_000, () => answers.at(-1) === 'failed');
+      await until('a failed order', 30_000, () => answers.includes('failed', seen));
       await expectOrders();
     });
 
