@@ -41,7 +41,5 @@ test('the tutorial has passed on exactly the releases of Debian that the require
   const tested = PASSED.filter(({ subject }) => subject === 'tutorial').map(({ system }) =>
     system.endsWith('/sid') ? 'unstable' : /\d+/.exec(system)?.[0],
   );
-  // The system tier has the tutorial too.
-  const [, host] = /^The host of the tiers had \D*(\d+)/m.exec(page('test-record')) ?? [];
-  expect(new Set(claimed)).toEqual(new Set([host, ...tested]));
+  expect(new Set(claimed)).toEqual(new Set(tested));
 });
