@@ -87,7 +87,7 @@ interface NodeBans {
   readonly sources: readonly string[];
 }
 
-/** Returns the nodes from which only failures keep a resource. If they leave its group no node, all such nodes count. */
+/** Returns the nodes from which only failures keep a resource. If they leave its group no node, all of them count. */
 function eligibleAmong(bans: readonly NodeBans[]): NodeBans[] {
   const isFailure = (source: string) => FAILURE_SOURCES.has(source);
   const direct = bans.filter(({ sources }) => sources.every(isFailure));
