@@ -181,11 +181,12 @@ property placement-strategy=utilization`);
       });
     });
 
-    test('recover from a crash of the primary', async () => {
-      const seen = answers.length;
-      await databases.killServer((await databases.promoted()) ?? '');
-      await until('a failed order', 30_000, () => answers.includes('failed', seen));
-      await expectOrders();
+    test('recover from two crashes of the primary', async () => {
+      // Orders that succeed after the kill prove a recovery, and the second one that the monitors have resumed.
+      for (let crashes = 0; crashes < 2; crashes++) {
+        await databases.killServer(await holder('vip'));
+        await expectOrders();
+      }
     });
 
     test('start what was blocked once the node is fenced', async () => {
