@@ -33,6 +33,7 @@ const COMMANDS = {
   'test:soak': (rest) => test('soak', rest),
   'test:kernel': (rest) => test('kernel', rest),
   'test:seeds': seeds,
+  'test:traces': traces,
   'test:versions': versions,
   'test:record': writeTestRecord,
   vt,
@@ -116,6 +117,12 @@ async function seeds() {
     });
     if (status !== 0) process.exitCode = 1;
   }
+}
+
+/** @param {string[]} rest two commits, and the size of the workload */
+async function traces(rest) {
+  await ensureInstalled();
+  runOrExit(PINNED_NODE, [join(ROOT, 'test/simulation/traces/run-traces.ts'), ...rest]);
 }
 
 /** @param {string[]} selection the names of systems and subjects */
