@@ -25,7 +25,10 @@ export function costlyBans(
   if (homeless.length > 0) {
     const keys = homeless.flatMap((own) => candidatesOf(own)[0] ?? []);
     const lifted = planWithout(keys).state;
-    const trials = runsEverything(lifted) ? [] : returns(homeless.flat()).map((each) => [...keys, ...each]);
+    // A resource that only waits for its restart has a node. Sending it elsewhere would defeat the backoff.
+    const placed = new Set(lifted.allResources.flatMap(({ id, assignedTo }) => (assignedTo ? id : [])));
+    const left = homeless.flat().filter(({ instances }) => instances.some(({ id }) => !placed.has(id)));
+    const trials = returns(left).map((each) => [...keys, ...each]);
     return trials.find((each) => servedBy(planWithout(each).state) > servedBy(lifted)) ?? keys;
   }
   if (bans.length === 0 || runsEverything(state)) return [];
