@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { FENCE_CHART } from '../../packages/core/fencing/src/fence-machine.ts';
 import { LIFECYCLE_CHART } from '../../packages/core/node/src/lifecycle/lifecycle-machine.ts';
+import { TIE_CHART } from '../../packages/core/node/src/tie/tie-machine.ts';
 import { DRILL_CHART } from '../../packages/monitoring/drills/src/drill-machine.ts';
 import { pathOfPackage } from '../../scripts/packages.mjs';
 import { ROOT } from './source-files.ts';
@@ -28,11 +29,13 @@ function diagramOf({ initial, states }: Chart): string {
 }
 
 it.each<[string, Chart]>([
+  ['node/src/tie', TIE_CHART],
   ['fencing', FENCE_CHART],
   ['node', LIFECYCLE_CHART],
   ['drills', DRILL_CHART],
 ])('the README of %s shows its statechart', (name, chart) => {
-  const file = join(ROOT, pathOfPackage(name), 'README.md');
+  const [own = '', ...directory] = name.split('/');
+  const file = join(ROOT, pathOfPackage(own), ...directory, 'README.md');
   const wanted = diagramOf(chart);
   if (process.env.HOLDFAST_REWRITE === '1')
     writeFileSync(file, readFileSync(file, 'utf8').replace(DIAGRAM, wanted));

@@ -90,7 +90,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'shutdown-tie': {
     patches: [
       expression(AUTONOMY, 'this.#lifecycle.isShuttingDown', 'false'),
-      expression('core/node/src/authority/tie-precedence.ts', 'members.get(name)?.leaving !== true', 'true'),
+      expression('core/node/src/tie/tie-precedence.ts', 'members.get(name)?.leaving !== true', 'true'),
     ],
     finding: /^L6-reset-cause: .* is shutting down/,
     seed: 12,

@@ -138,7 +138,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     test: 'hand over after own removal',
   },
   'slower-peer-in-tie': {
-    patches: [expression('core/node/src/authority/tie-claim.ts', 'CLAIM_TURN_MS + lagMs', 'CLAIM_TURN_MS')],
+    patches: [expression('core/node/src/tie/tie-break.ts', 'CLAIM_TURN_MS + lagMs', 'CLAIM_TURN_MS')],
     file: 'core/node/test/authority/rule-19-witness-object.test.ts',
     test: 'even if it notices the tie first',
   },
@@ -182,7 +182,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     test: 'is named as the missing vote',
   },
   'confirm-previous-voter': {
-    patches: [expression('core/node/src/authority/tie-break.ts', '[members, committedMembers]', '[members]')],
+    patches: [expression('core/node/src/tie/tie-break.ts', '[members, committedMembers]', '[members]')],
     file: 'core/node/test/authority/two-nodes-leave.test.ts',
     test: 'can be confirmed off',
   },

@@ -92,6 +92,6 @@ export { type ReportedState, ReportRegistry } from './reports/report-registry.ts
 export { isInRole, usesTicket } from './reports/ticket-use.ts';
 export { readTransitionKey, transitionKey } from './reports/transition-key.ts';
 export { backlogOf, isCutOff, stalledAtMs, stallOf, storesNothing } from './stalls.ts';
-export type { TieProblem, TieState, WitnessResponse } from './tie-state.ts';
+export type { QuorumLossAction, TieProblem, TieState, WitnessResponse } from './tie-state.ts';
 export { soonestMs, type TimedPart } from './timed-part.ts';
 export { campaignRank, isVotePresent, witnessHasVeto } from './votes.ts';

@@ -5,7 +5,7 @@ import type { ClockReading, ConfigurationFacts, ResourceHistory, RuleTime } from
 import type { LogLevel } from '@holdfast/ports';
 import type { FieldsOf, StatusWarning, WaitReport } from '@holdfast/protocol';
 import type { ReplicatedState } from './replicated/replicated-state.ts';
-import type { TieState } from './tie-state.ts';
+import type { QuorumLossAction, TieState } from './tie-state.ts';
 
 /** The current time of the monotonic clock, and the timeouts, in milliseconds. */
 export interface NodeClock {
@@ -78,7 +78,8 @@ export interface ReadOnlyNode extends NodeClock {
     warnings(): StatusWarning[];
   };
   readonly waits: { reports(): WaitReport[] };
-  readonly tie: Readonly<TieState>;
+  readonly tie: () => TieState;
+  readonly quorumLossAction: () => QuorumLossAction;
   readonly availability: { readonly isLocal: boolean };
 }
 

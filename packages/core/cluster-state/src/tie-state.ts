@@ -21,24 +21,25 @@ export interface TieProblem {
   readonly isQuery?: true;
 }
 
-/** State of a node that has lost quorum. Maintained by `TieBreak` and shown in the status. */
+/** State of a node that has lost quorum. It is derived from the state of the tie, for the status. */
 export interface TieState {
   /** Since when the node may not start resources, in epoch milliseconds; undefined while it may. */
-  sinceMs: number | undefined;
+  readonly sinceMs: number | undefined;
   /** Whether confirmed fencing of the peer, by a device or an operator, would let this node continue alone (rule 9). */
-  mayGoOn: boolean;
-  problem: TieProblem | undefined;
+  readonly mayGoOn: boolean;
+  readonly problem: TieProblem | undefined;
   /** The object store's response to this node's claim (rule 19); undefined if there is none or no tie. */
-  claim: WitnessResponse | undefined;
+  readonly claim: WitnessResponse | undefined;
   /**
    * When this node started listening for its peer, on its own clock. Set only if it won the tie without ever having
    * seen the peer, so that as leader it does not wait for the peer a second time.
    */
-  listensSinceMs: number | undefined;
+  readonly listensSinceMs: number | undefined;
   /** When this node will fence its peer unless contact is restored first, in epoch milliseconds. */
-  fencesAtMs: number | undefined;
+  readonly fencesAtMs: number | undefined;
   /** Whether this node does not fence its peer, because it could not take over the peer's resources. */
-  holdsBack: boolean;
-  /** What this node does with its resources. Set by `QuorumLoss`; undefined while the lease holds. */
-  resourceAction: 'keep' | 'stop' | 'demote' | undefined;
+  readonly holdsBack: boolean;
 }
+
+/** What a node does with its resources while it has no quorum; undefined while its lease holds. */
+export type QuorumLossAction = 'keep' | 'stop' | 'demote' | undefined;

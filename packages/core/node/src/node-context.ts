@@ -1,4 +1,4 @@
-import type { MaintenanceScope, ReadOnlyNode, TieState } from '@holdfast/cluster-state';
+import type { MaintenanceScope, QuorumLossAction, ReadOnlyNode, TieState } from '@holdfast/cluster-state';
 import type { Membership } from '@holdfast/membership';
 import type { Autonomy } from './authority/autonomy.ts';
 import type { WitnessObjects } from './authority/witness-objects.ts';
@@ -48,7 +48,8 @@ export interface NodeContext {
   readonly witnessObjects: WitnessObjects;
   readonly wonObjects: WonWitnessObjects;
   /** This node's state while it has no quorum. */
-  readonly tie: TieState;
+  readonly tie: () => TieState;
+  readonly quorumLossAction: () => QuorumLossAction;
   /** Whether this node manages the resources that prefer availability itself, instead of a leader (rule 30). */
   readonly availability: { isLocal: boolean };
   readonly clock: ClusterClock;

@@ -1,12 +1,12 @@
 import type { TimedPart } from '@holdfast/cluster-state';
 import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protocol';
 import type { StatusPublisher } from '@holdfast/status';
-import type { TieBreak } from './authority/tie-break.ts';
 import type { CreateDrains, Respond } from './leader/drains.ts';
 import type { Leadership } from './leader/leadership.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 import type { ShutdownController } from './shutdown-controller.ts';
+import type { TieBreak } from './tie/tie-break.ts';
 
 /** The components of a node that serve requests from local clients. */
 export interface LocalRequestParts {

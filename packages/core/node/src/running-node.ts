@@ -24,7 +24,6 @@ import { LeaderSuspicion } from './authority/leader-suspicion.ts';
 import { LeaseGranter } from './authority/lease-granter.ts';
 import { ObjectStoreMonitor } from './authority/object-store-monitor.ts';
 import { StallResponse } from './authority/stall-response.ts';
-import { TieBreak } from './authority/tie-break.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
 import { WonWitnessObjects } from './authority/won-witness-objects.ts';
 import { LocalFailover } from './availability/local-failover.ts';
@@ -63,6 +62,7 @@ import { ShutdownController } from './shutdown-controller.ts';
 import { StalledReports } from './stalled-reports.ts';
 import { StepInvariants } from './step-invariants.ts';
 import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
+import { TieBreak } from './tie/tie-break.ts';
 import { followed, Timers } from './timers.ts';
 import { deriveTiming } from './timing.ts';
 import { TimingFollower } from './timing-follower.ts';
@@ -183,16 +183,6 @@ export class RunningNode {
       nowMs,
       wallMs,
     };
-    const tie = {
-      sinceMs: undefined,
-      mayGoOn: false,
-      problem: undefined,
-      claim: undefined,
-      listensSinceMs: undefined,
-      fencesAtMs: undefined,
-      holdsBack: false,
-      resourceAction: undefined,
-    };
     const oneWayPeers = new OneWayPeers(self, membership);
     const witnessObjects = new WitnessObjects(outbox, replica);
     const wonObjects = new WonWitnessObjects(stored.records, (batch) => persist(batch, () => undefined));
@@ -205,7 +195,6 @@ export class RunningNode {
       oneWayPeers,
       witnessObjects,
       wonObjects,
-      tie,
     };
     const stalledReports = new StalledReports();
     const lifecycle = new Lifecycle();
@@ -221,7 +210,14 @@ export class RunningNode {
       () => context.nowMs,
     );
     const parts = { clock, lifecycle, maintenanceScope, autonomy, fenceSetup, boundaries };
-    const context: ClockedContext = { ...base, ...shared, stalledReports, ...parts };
+    const context: ClockedContext = {
+      ...base,
+      ...shared,
+      stalledReports,
+      ...parts,
+      tie: () => tieBreak.view,
+      quorumLossAction: () => member.quorumLossAction,
+    };
     this.#context = context;
     const memory = new PersistedNodeState({
       records: stored.records,
@@ -229,9 +225,9 @@ export class RunningNode {
       incarnation,
       persist: (batch) => persist(batch, () => undefined),
     });
-    const member = new LocalMember(context, { runIds, memory, bootSince: init.bootSince });
+    const member: LocalMember = new LocalMember(context, { runIds, memory, bootSince: init.bootSince });
     const fenceService = createFenceService(context, member.fences);
-    const tieBreak = new TieBreak(context, { runIds, member, fenceService });
+    const tieBreak: TieBreak = new TieBreak(context, { runIds, member, fenceService });
     const failover = new LocalFailover(context, { runIds, member });
     const leases = new LeaseGranter();
     const newest = new NewestReport();

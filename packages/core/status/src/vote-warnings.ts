@@ -78,14 +78,14 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
     const remedy = { precondition: 'Only if it is destroyed', arguments: ['cluster', 'recover', ...flags] };
     return [noQuorum(`${votes}, no quorum${since}: ${action}. ${claimed}`, { advice, remedy })];
   }
-  if (context.tie.mayGoOn && share === 'all' && !context.fenceSetup.enabled) {
+  if (context.tie().mayGoOn && share === 'all' && !context.fenceSetup.enabled) {
     const precondition = `Only to restore quorum without ${names}, if you have verified that it is powered off`;
     const remedy = { precondition, arguments: confirmation(names) };
     return [
       noQuorum(`${votes}, no quorum${since}: no contact with ${names}, so ${action}.`, { advice, remedy }),
     ];
   }
-  if (context.tie.mayGoOn)
+  if (context.tie().mayGoOn)
     return [
       noQuorum(
         `${votes}, no quorum${since}: until ${names} rejoins or is fenced, ${action}.${turnText(context, names)}`,
@@ -106,7 +106,8 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
 
 /** Returns whether a leader will probably appear by itself: an election is under way, or a tie is being broken. */
 export function expectsLeader(context: StatusView): boolean {
-  const { replica, tie, fenceSetup, autonomy, nowMs } = context;
+  const { replica, fenceSetup, autonomy, nowMs } = context;
+  const tie = context.tie();
   if (isStoppingAll(context)) return false;
   const codes = voteWarnings(context).map(({ code }) => code);
   if (!codes.includes('NO_QUORUM')) return !codes.includes('NO_LEADER');
@@ -281,8 +282,9 @@ function exclusiveText(context: StatusView): string {
 /** Returns this node's failed attempts to fence its peer in a tie, in the form that a leader would report. */
 export function tieFencings({ tie, options, replica, fenceSetup }: StatusView): FenceReport[] {
   const target = replica.consensus.members.members.voters.find(({ name }) => name !== options.name);
-  if (!tie.problem || tie.problem.isQuery || !target) return [];
-  const { reason, atMs, failures } = tie.problem;
+  const { problem } = tie();
+  if (!problem || problem.isQuery || !target) return [];
+  const { reason, atMs, failures } = problem;
   return [
     {
       target: target.name,
@@ -299,11 +301,13 @@ export function tieFencings({ tie, options, replica, fenceSetup }: StatusView): 
 }
 
 function sinceText({ tie }: StatusView): string {
-  return tie.sinceMs === undefined ? '' : ` since ${new Date(tie.sinceMs).toISOString()}`;
+  const { sinceMs } = tie();
+  return sinceMs === undefined ? '' : ` since ${new Date(sinceMs).toISOString()}`;
 }
 
 /** Announces when the peer will be fenced, because the wait may last minutes in which nothing seems to happen. */
-function turnText({ tie: { fencesAtMs, holdsBack }, options, wallMs }: StatusView, name: string): string {
+function turnText({ tie, options, wallMs }: StatusView, name: string): string {
+  const { fencesAtMs, holdsBack } = tie();
   if (holdsBack)
     return ` ${options.name} could not take over, so it fences ${name} only if that node is down.`;
   if (fencesAtMs === undefined || fencesAtMs <= wallMs) return '';
@@ -312,10 +316,8 @@ function turnText({ tie: { fencesAtMs, holdsBack }, options, wallMs }: StatusVie
 }
 
 function resourceActionText(context: StatusView): string {
-  const {
-    replica,
-    tie: { resourceAction },
-  } = context;
+  const { replica } = context;
+  const resourceAction = context.quorumLossAction();
   const share = availabilityShare(context);
   if (share === 'all') return 'the configuration cannot be changed';
   const resources = share ? 'exclusive resources' : 'resources';
@@ -329,7 +331,8 @@ function resourceActionText(context: StatusView): string {
   return `this node ${resourceAction === 'demote' ? 'demotes or stops' : 'stops'} its exclusive resources ${cause}`;
 }
 
-function unconfirmedWarning({ tie: { problem }, autonomy }: StatusView, nodes: string[]): StatusWarning {
+function unconfirmedWarning({ tie, autonomy }: StatusView, nodes: string[]): StatusWarning {
+  const { problem } = tie();
   const name = nodes.join(' and ');
   const facts = [
     autonomy.isFencingSuspended &&

@@ -3,7 +3,8 @@ import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
 
 /** Describes a tie that a witness object decides. Returns undefined if there is none or no claim was made yet. */
-export function claimText({ tie: { claim }, options }: StatusView, other: string): string | undefined {
+export function claimText({ tie, options }: StatusView, other: string): string | undefined {
+  const { claim } = tie();
   if (claim?.problem !== undefined)
     return `The S3 tiebreaker cannot decide the tie: ${asSentence(claim.problem)}`;
   if (claim?.owner === undefined || claim.owner === options.name) return undefined;

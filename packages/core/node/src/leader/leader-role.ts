@@ -1,9 +1,9 @@
 import type { FenceService } from '@holdfast/fencing';
 import type { NewestReport } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
-import type { TieBreak } from '../authority/tie-break.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
+import type { TieBreak } from '../tie/tie-break.ts';
 import type { CreateDrains } from './drains.ts';
 import { Leadership } from './leadership.ts';
 

@@ -1,4 +1,4 @@
-import type { MemberRecord } from '@holdfast/cluster-state';
+import type { MemberRecord, QuorumLossAction } from '@holdfast/cluster-state';
 import { type GraphAction, ownershipSubject } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
@@ -169,6 +169,10 @@ export class LocalMember implements MemberFacts {
   /** This node's record in the replicated state, once it exists. */
   get record(): MemberRecord | undefined {
     return this.#context.replica.state.members.get(this.#context.options.name);
+  }
+
+  get quorumLossAction(): QuorumLossAction {
+    return this.#quorumLoss.action;
   }
 
   /** Whether a leader has admitted the current incarnation (rule 6). */

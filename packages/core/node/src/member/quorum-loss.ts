@@ -1,4 +1,4 @@
-import { isLimited } from '@holdfast/cluster-state';
+import { isLimited, type QuorumLossAction } from '@holdfast/cluster-state';
 import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { Uses } from '../node-context.ts';
@@ -17,7 +17,6 @@ type Context = Uses<
   | 'membership'
   | 'maintenanceScope'
   | 'autonomy'
-  | 'tie'
   | 'clock'
   | 'nowMs'
   | 'wallMs'
@@ -51,6 +50,7 @@ export class QuorumLoss {
   readonly #tried = new Set<string>();
   /** Whether the watchdog must no longer be fed, for example because a stop has failed. */
   selfFence = false;
+  action: QuorumLossAction;
   /** Whether this node was fenced, and has stopped its instances or can do nothing more to stop them. */
   hasFinished = false;
 
@@ -69,12 +69,12 @@ export class QuorumLoss {
 
   /** Refuses queued starts at once. After the delay, stops or demotes the instances, newest first. */
   advance(): void {
-    const { nowMs, wallMs, outbox, replica, autonomy, tie, timers, waits, options } = this.#context;
+    const { nowMs, wallMs, outbox, replica, autonomy, timers, waits, options } = this.#context;
     const { mustStopAll } = autonomy;
     if (this.#lease.holds(nowMs) && !mustStopAll) {
       this.#lapsed = false;
       this.selfFence = false;
-      tie.resourceAction = undefined;
+      this.action = undefined;
       if (this.#tried.size > 0) this.#tried.clear();
       return;
     }
@@ -87,12 +87,12 @@ export class QuorumLoss {
       overdueTicket(replica.state, ticketTimeMs(this.#context)) !== undefined ||
       withdrawnTicketUses(this.#context, slots, { hasLease: false }).length > 0;
     const policy = mustStopAll ? 'stop' : this.#policy(hasLostTicket);
-    tie.resourceAction = this.#resourceAction(policy);
+    this.action = this.#resourceAction(policy);
     if (replica.state.siteTickets.list.length > 0) timers.after('ticket expiry', TICKET_POLL_MS);
     const stopAtMs = mustStopAll ? nowMs : this.#stopAtMs();
     const isWaiting = !timers.hasPassed('stop without quorum', stopAtMs);
     const mustStop = (id: string) => replica.facts.isExclusive(id) && !replica.facts.prefersAvailability(id);
-    if (isWaiting && tie.resourceAction !== 'keep' && slots.possiblyActive().some(mustStop))
+    if (isWaiting && this.action !== 'keep' && slots.possiblyActive().some(mustStop))
       waits.lasts(WAITS.quorum, options.name, stopAtMs);
     if (isWaiting || policy === 'leave') return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;

@@ -53,7 +53,7 @@ export class NodeLossPolicy {
     this.#context = context;
     this.#leases = leases;
     this.#sinceMs = context.nowMs;
-    this.#listensSinceMs = context.tie.listensSinceMs ?? context.nowMs;
+    this.#listensSinceMs = context.tie().listensSinceMs ?? context.nowMs;
     this.#haveAllBooted = haveAllBooted(context);
     this.#flapping = flapping;
   }

@@ -11,8 +11,6 @@ export type FenceRequest = Extract<ApiRequest, { kind: 'fence' }>;
 export class TieRequests {
   readonly #context: Context;
   readonly #waiting = new Map<number, FenceRequest>();
-  /** Whether the fencing is confirmed, so that this node is about to be the leader. */
-  #isConfirmed = false;
 
   constructor(context: Context) {
     this.#context = context;
@@ -27,17 +25,13 @@ export class TieRequests {
     this.#waiting.set(requestId, request);
   }
 
-  confirmed(): void {
-    this.#isConfirmed = this.#waiting.size > 0;
-  }
-
   failed(problem: string): void {
     this.#respond(({ node }) => refusal('FENCING_FAILED', { node, problem }));
   }
 
   /** Responds once the tie is over. Only a leader can add a request to the audit record. */
-  tieEnded(): void {
-    if (!this.#isConfirmed) {
+  tieEnded({ isConfirmed }: { isConfirmed: boolean }): void {
+    if (!isConfirmed) {
       this.failed('the node is reachable again');
       return;
     }
@@ -52,6 +46,5 @@ export class TieRequests {
     for (const [requestId, request] of this.#waiting)
       this.#context.outbox.emit({ kind: 'answer', requestId, response: responseTo(request) });
     this.#waiting.clear();
-    this.#isConfirmed = false;
   }
 }

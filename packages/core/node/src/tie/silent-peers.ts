@@ -1,8 +1,8 @@
 import { campaignRank, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter, isMajority } from '@holdfast/consensus';
 import type { Uses } from '../node-context.ts';
+import type { TieDevices } from './tie-devices.ts';
 import type { TieEvidence } from './tie-evidence.ts';
-import type { TieFencing } from './tie-fencing.ts';
 
 type Context = Uses<
   | 'options'
@@ -27,10 +27,10 @@ const MAX_QUERIED = 8;
 export class SilentPeers implements TimedPart {
   readonly #context: Context;
   readonly #newEvidence: () => TieEvidence;
-  readonly #devices: Pick<TieFencing, 'queriedLevels'>;
+  readonly #devices: Pick<TieDevices, 'queriedLevels'>;
   readonly #queries = new Map<string, TieEvidence>();
 
-  constructor(context: Context, newEvidence: () => TieEvidence, devices: Pick<TieFencing, 'queriedLevels'>) {
+  constructor(context: Context, newEvidence: () => TieEvidence, devices: Pick<TieDevices, 'queriedLevels'>) {
     this.#context = context;
     this.#newEvidence = newEvidence;
     this.#devices = devices;
