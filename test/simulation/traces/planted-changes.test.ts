@@ -41,7 +41,7 @@ test('a change that nothing reaches has equal traces, and is listed', () => {
 });
 
 test('an equivalent change that is reached is proven', () => {
-  const comparison = compareWith('run-ids.ts', 'this.#last++;', 'this.#last += 1;');
+  const comparison = compareWith('runner.ts', 'this.#last++;', 'this.#last += 1;');
   expect(comparison).toMatchObject({ differing: [], unpaired: [], unreached: [] });
   expect(comparison.compared.outputs).toBeGreaterThan(1000);
 });

@@ -44,7 +44,7 @@ import { FenceMetadataCache } from './member/fence-metadata-cache.ts';
 import { LocalFenceRuns } from './member/local-fence-runs.ts';
 import { LocalMember } from './member/local-member.ts';
 import { PersistedNodeState } from './member/persisted-node-state.ts';
-import { RunIds } from './member/run-ids.ts';
+import { Runner } from './member/runner.ts';
 import { MemberList } from './member-list.ts';
 import { MembershipDriver } from './membership-driver.ts';
 import { Mesh } from './mesh.ts';
@@ -109,7 +109,6 @@ const OFFLINE_INPUTS: ReadonlySet<NodeInput['kind']> = new Set([
 export class RunningNode {
   readonly #context: ClockedContext;
   readonly #member: LocalMember;
-  readonly #failover: LocalFailover;
   readonly #view: NodeView;
   readonly #rollback: RollbackDetector;
   readonly #leaderRole: LeaderRole;
@@ -157,8 +156,8 @@ export class RunningNode {
       featureLevel: options.featureLevel ?? FEATURE_LEVEL,
       persist,
     });
-    const runIds = new RunIds();
-    const fenceAgents = new FenceMetadataCache(outbox, runIds);
+    const runner = new Runner(outbox);
+    const fenceAgents = new FenceMetadataCache(outbox, runner);
     const fenceRuns = new LocalFenceRuns(stored.records, (batch) => persist(batch, () => undefined));
     const dirtyFlags = new DirtyFlags();
     const mesh = new Mesh(replica, self);
@@ -225,10 +224,10 @@ export class RunningNode {
       incarnation,
       persist: (batch) => persist(batch, () => undefined),
     });
-    const member: LocalMember = new LocalMember(context, { runIds, memory, bootSince: init.bootSince });
+    const member: LocalMember = new LocalMember(context, { runner, memory, bootSince: init.bootSince });
     const fenceService = createFenceService(context, member.fences);
-    const tieBreak: TieBreak = new TieBreak(context, { runIds, member, fenceService });
-    const failover = new LocalFailover(context, { runIds, member });
+    const tieBreak: TieBreak = new TieBreak(context, { runner, member, fenceService });
+    const failover = new LocalFailover(context, { runner, member });
     const leases = new LeaseGranter();
     const newest = new NewestReport();
     const leaderRole = new LeaderRole(context, {
@@ -293,7 +292,6 @@ export class RunningNode {
     this.#membershipDriver = new MembershipDriver(context, { leases, suspicion, leaderRole, rollback });
     this.#view = new NodeView(context, member, rollback);
     this.#member = member;
-    this.#failover = failover;
     this.#tieBreak = tieBreak;
     this.#invariants = new StepInvariants(context, member, tieBreak);
     outbox.invariants = this.#invariants;
@@ -364,7 +362,6 @@ export class RunningNode {
         this.#statusPublisher.receiveGossip(input.from, input.topic, input.payload);
         break;
       case 'agentResult':
-        this.#failover.agentResult(input.result);
         this.#member.agentResult(input.result);
         break;
       case 'processEnded':

@@ -1,6 +1,6 @@
 import { addressParameters, type GraphAction, OCF, OP_STATUS, skippedEntriesMeta } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import type { RunIds } from '../member/run-ids.ts';
+import type { Runner } from '../member/runner.ts';
 import type { Uses } from '../node-context.ts';
 
 type Context = Uses<'outbox' | 'nowMs' | 'replica'>;
@@ -15,7 +15,7 @@ const TOLERATED_ERRORS = 5;
 type Address = NonNullable<ReturnType<typeof addressParameters>>;
 
 interface Probe {
-  runId?: number | undefined;
+  isRunning?: boolean;
   finding?: 'answers' | 'silent' | 'unknown';
   atMs: number;
   errors?: number;
@@ -29,13 +29,13 @@ interface Probe {
  */
 export class AddressProbes {
   readonly #context: Context;
-  readonly #runIds: RunIds;
+  readonly #runner: Runner;
   /** By the id of the resource. */
   readonly #probes = new Map<string, Probe>();
 
-  constructor(context: Context, runIds: RunIds) {
+  constructor(context: Context, runner: Runner) {
     this.#context = context;
-    this.#runIds = runIds;
+    this.#runner = runner;
   }
 
   /** Probes the addresses that these starts would add, repeatedly. Returns true if no other host answers for any. */
@@ -48,9 +48,11 @@ export class AddressProbes {
       const probe = this.#probes.get(resource.id) ?? { atMs: Number.NEGATIVE_INFINITY };
       this.#probes.set(resource.id, probe);
       const isFresh = nowMs < probe.atMs + VALID_MS;
-      if (probe.runId === undefined && nowMs >= probe.atMs + PAUSE_MS) {
+      if (!probe.isRunning && nowMs >= probe.atMs + PAUSE_MS) {
         const skipped = skippedEntriesMeta(replica.state.configuration.configuration, resource.id);
-        probe.runId = this.#run('probe-address', resource.id, { ...address, ...skipped });
+        const run = runOf('probe-address', resource.id, { ...address, ...skipped });
+        this.#runner.start(run, (result) => this.#probed(resource.id, probe, result));
+        probe.isRunning = true;
         probe.isFollowUp = isFresh;
       }
       // A finding counts until the next one, or the findings of slow probes might never be fresh at the same instant.
@@ -69,39 +71,29 @@ export class AddressProbes {
   /** Makes the neighbours send to this host again, if the action is one of an address. */
   announce({ resource, attributes }: GraphAction): void {
     const address = resource && addressParameters(resource, attributes);
-    if (resource && address) this.#run('announce', resource.id, address);
+    if (resource && address) this.#runner.start(runOf('announce', resource.id, address));
   }
 
-  result({ runId, opStatus, rcCode, exitReason }: AgentResult): void {
+  #probed(resource: string, probe: Probe, { opStatus, rcCode, exitReason }: AgentResult): void {
     const { nowMs, outbox } = this.#context;
-    for (const [resource, probe] of this.#probes) {
-      if (probe.runId !== runId) continue;
-      const code = opStatus === OP_STATUS.done ? rcCode : OCF.error;
-      const finding = code === OCF.ok ? 'answers' : code === OCF.notRunning ? 'silent' : 'unknown';
-      if (finding === 'unknown' && probe.finding === 'answers' && (probe.errors ?? 0) < TOLERATED_ERRORS) {
-        this.#probes.set(resource, { finding: 'answers', atMs: nowMs, errors: (probe.errors ?? 0) + 1 });
-        continue;
-      }
-      if (finding === 'answers' && probe.finding !== finding) {
-        const message = `not taking over ${resource}: another host still answers for its address`;
-        outbox.log('info', 'takeover-withheld', message, { resource });
-      } else if (finding === 'unknown' && probe.finding !== finding) {
-        const message = `cannot find out whether another host has ${resource}: ${exitReason ?? 'the probe failed'}`;
-        outbox.log('warn', 'address-probe-failed', message, { resource });
-      }
-      this.#probes.set(resource, { finding, atMs: nowMs });
+    const code = opStatus === OP_STATUS.done ? rcCode : OCF.error;
+    const finding = code === OCF.ok ? 'answers' : code === OCF.notRunning ? 'silent' : 'unknown';
+    if (finding === 'unknown' && probe.finding === 'answers' && (probe.errors ?? 0) < TOLERATED_ERRORS) {
+      this.#probes.set(resource, { finding: 'answers', atMs: nowMs, errors: (probe.errors ?? 0) + 1 });
+      return;
     }
+    if (finding === 'answers' && probe.finding !== finding) {
+      const message = `not taking over ${resource}: another host still answers for its address`;
+      outbox.log('info', 'takeover-withheld', message, { resource });
+    } else if (finding === 'unknown' && probe.finding !== finding) {
+      const message = `cannot find out whether another host has ${resource}: ${exitReason ?? 'the probe failed'}`;
+      outbox.log('warn', 'address-probe-failed', message, { resource });
+    }
+    this.#probes.set(resource, { finding, atMs: nowMs });
   }
+}
 
-  #run(operation: string, resource: string, attributes: Address): number {
-    const runId = this.#runIds.next();
-    const agent = {
-      class: 'ocf',
-      provider: 'holdfast',
-      type: 'addresses' in attributes ? 'addresses' : 'vip',
-    };
-    const run = { runId, ...agent, resource, operation, intervalMs: 0, timeoutMs: TIMEOUT_MS, attributes };
-    this.#context.outbox.emit({ kind: 'runAgent', run });
-    return runId;
-  }
+function runOf(operation: string, resource: string, attributes: Address) {
+  const agent = { class: 'ocf', provider: 'holdfast', type: 'addresses' in attributes ? 'addresses' : 'vip' };
+  return { ...agent, resource, operation, intervalMs: 0, timeoutMs: TIMEOUT_MS, attributes };
 }

@@ -1,11 +1,11 @@
 import { isCutOff, type TimedPart } from '@holdfast/cluster-state';
 import { AVAILABILITY_LEVEL, type GraphAction } from '@holdfast/model';
 import { availableFamilies, type FloatingService, type LocalSituation } from '@holdfast/planning';
-import { type AgentResult, NEVER } from '@holdfast/ports';
+import { NEVER } from '@holdfast/ports';
 import type { ServiceStanding, Standings } from '@holdfast/protocol';
 import { isProbe } from '@holdfast/transition';
 import type { LocalMember } from '../member/local-member.ts';
-import type { RunIds } from '../member/run-ids.ts';
+import type { Runner } from '../member/runner.ts';
 import type { NodeContext } from '../node-context.ts';
 import { ELECTION_DETECTIONS } from '../timing.ts';
 import { findAbsent } from './absent-peers.ts';
@@ -44,16 +44,12 @@ export class LocalFailover implements TimedPart {
   /** The services that also run on a peer, with whether that is recorded in the history. */
   readonly #overlaps = new Map<string, boolean>();
 
-  constructor(context: NodeContext, parts: { member: LocalMember; runIds: RunIds }) {
+  constructor(context: NodeContext, parts: { member: LocalMember; runner: Runner }) {
     this.#context = context;
     this.#member = parts.member;
     this.peers = new PeerStandings(context);
-    this.#probes = new AddressProbes(context, parts.runIds);
+    this.#probes = new AddressProbes(context, parts.runner);
     this.#triedAtMs = context.nowMs + context.timing.linksReturnMs;
-  }
-
-  agentResult(result: AgentResult): void {
-    this.#probes.result(result);
   }
 
   /** Records the log index of a configuration that is committed, although this node may never get it. */

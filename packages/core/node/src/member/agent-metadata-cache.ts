@@ -2,7 +2,7 @@ import { parseAgentMetadata } from '@holdfast/formats';
 import { type GraphAction, OP_STATUS } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
-import type { RunIds } from './run-ids.ts';
+import type { Runner } from './runner.ts';
 
 /** The class, provider and type that identify an agent. */
 export type AgentOf = Pick<NonNullable<GraphAction['resource']>, 'class' | 'provider' | 'type'>;
@@ -23,13 +23,16 @@ const METADATA_TIMEOUT_MS = 30_000;
  */
 export class AgentMetadataCache {
   readonly #outbox: Outbox;
-  readonly #runIds: RunIds;
+  readonly #runner: Runner;
+  readonly #onResult: () => void;
   readonly #known = new Map<string, AgentFacts>();
-  readonly #inFlight = new Map<number, string>();
+  readonly #inFlight = new Set<string>();
 
-  constructor(outbox: Outbox, runIds: RunIds) {
+  /** @param onResult called after each attempt to read metadata */
+  constructor(outbox: Outbox, runner: Runner, onResult: () => void) {
+    this.#onResult = onResult;
     this.#outbox = outbox;
-    this.#runIds = runIds;
+    this.#runner = runner;
   }
 
   of(agent: AgentOf): AgentFacts | undefined {
@@ -39,37 +42,33 @@ export class AgentMetadataCache {
   /** Requests an agent's metadata, unless it is cached or a request is in flight. */
   request(agent: AgentOf): void {
     const name = agentName(agent);
-    if (agent.class !== 'ocf' || this.#known.has(name) || [...this.#inFlight.values()].includes(name)) return;
-    const runId = this.#runIds.next();
-    this.#inFlight.set(runId, name);
-    this.#outbox.emit({
-      kind: 'runAgent',
-      run: {
-        runId,
-        class: agent.class,
-        ...(agent.provider ? { provider: agent.provider } : {}),
-        type: agent.type,
-        resource: agent.type,
-        operation: 'meta-data',
-        intervalMs: 0,
-        timeoutMs: METADATA_TIMEOUT_MS,
-        attributes: {},
-      },
+    if (agent.class !== 'ocf' || this.#known.has(name) || this.#inFlight.has(name)) return;
+    this.#inFlight.add(name);
+    const run = {
+      class: agent.class,
+      ...(agent.provider ? { provider: agent.provider } : {}),
+      type: agent.type,
+      resource: agent.type,
+      operation: 'meta-data',
+      intervalMs: 0,
+      timeoutMs: METADATA_TIMEOUT_MS,
+      attributes: {},
+    };
+    this.#runner.start(run, (result) => {
+      this.#inFlight.delete(name);
+      this.#read(name, result);
+      this.#onResult();
     });
   }
 
-  /** Handles the result of a `meta-data` run and returns the agent's name. Returns false for any other run. */
-  result(result: AgentResult): string | false {
-    const name = this.#inFlight.get(result.runId);
-    if (name === undefined) return false;
-    this.#inFlight.delete(result.runId);
-    if (result.opStatus !== OP_STATUS.done || result.rcCode !== 0) return name;
+  #read(name: string, result: AgentResult): void {
+    if (result.opStatus !== OP_STATUS.done || result.rcCode !== 0) return;
     const read = parseAgentMetadata(result.output ?? '');
     if (!read.ok) {
       this.#outbox.log('debug', 'metadata-unreadable', `invalid meta-data of ${name}: ${read.problem}`, {});
       // Cache empty metadata, because a retry would give the same output.
       this.#known.set(name, { restartNames: undefined, privateNames: [] });
-      return name;
+      return;
     }
     const { parameters, actions } = read.metadata;
     const reloads = actions.some((action) => action.name === 'reload-agent');
@@ -78,7 +77,6 @@ export class AgentMetadataCache {
       restartNames: reloads ? restarting.map((each) => each.name) : undefined,
       privateNames: parameters.filter((each) => each.private).map((each) => each.name),
     });
-    return name;
   }
 }
 

@@ -7,7 +7,7 @@ import { isProbe } from './job-result.ts';
 import { PROBE_TIMEOUT_MS } from './migration-check.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 import type { ResourceSlots } from './resource-slots.ts';
-import type { RunIds } from './run-ids.ts';
+import type { Runner } from './runner.ts';
 
 /** How often a broken agent is tried again, in milliseconds. */
 const RETRY_MS = 5000;
@@ -35,15 +35,17 @@ export function withBrokenAgent(job: Job, result: AgentResult, mayHaveInstance: 
 export class BrokenAgentRecovery {
   readonly #slots: ResourceSlots;
   readonly #outbox: Outbox;
-  readonly #runIds: RunIds;
-  /** The agents of the probes in flight, by run id. */
-  readonly #probing = new Map<number, string>();
+  readonly #runner: Runner;
+  readonly #onResult: (nowMs: number) => void;
+  /** The agents whose probe is in flight. */
+  readonly #probing = new Set<string>();
   #dueMs = NEVER;
 
-  constructor(slots: ResourceSlots, outbox: Outbox, runIds: RunIds) {
+  constructor(slots: ResourceSlots, outbox: Outbox, runner: Runner, onResult: (nowMs: number) => void) {
+    this.#onResult = onResult;
     this.#slots = slots;
     this.#outbox = outbox;
-    this.#runIds = runIds;
+    this.#runner = runner;
   }
 
   /** Takes note of a result that was recorded. */
@@ -58,20 +60,15 @@ export class BrokenAgentRecovery {
     if (nowMs < this.#dueMs) return;
     const affected = this.#affected();
     this.#dueMs = affected.size === 0 ? NEVER : nowMs + RETRY_MS;
-    const busy = new Set(this.#probing.values());
-    for (const [agent, [slot]] of affected) if (slot && !busy.has(agent)) this.#probe(agent, slot);
+    for (const [agent, [slot]] of affected) if (slot && !this.#probing.has(agent)) this.#probe(agent, slot);
   }
 
   nextDeadlineMs(): number {
     return this.#dueMs;
   }
 
-  /** Handles the result of a probe. Returns false for any other run. */
-  result({ runId, agentFault, opStatus }: AgentResult): boolean {
-    const agent = this.#probing.get(runId);
-    if (agent === undefined) return false;
-    this.#probing.delete(runId);
-    if (agentFault !== undefined || opStatus === OP_STATUS.cancelled) return true;
+  #probed(agent: string, { agentFault, opStatus }: AgentResult): void {
+    if (agentFault !== undefined || opStatus === OP_STATUS.cancelled) return;
     for (const slot of this.#affected().get(agent) ?? []) {
       if (!slot.idle) continue;
       this.#slots.withdrawFailure(slot);
@@ -82,7 +79,6 @@ export class BrokenAgentRecovery {
         agent,
       });
     }
-    return true;
   }
 
   #affected(): Map<string, ResourceSlot[]> {
@@ -92,8 +88,7 @@ export class BrokenAgentRecovery {
 
   #probe(agent: string, { history, instance, lastAction }: ResourceSlot): void {
     const { id: resource, class: standard, provider, type } = history.resource;
-    const runId = this.#runIds.next();
-    this.#probing.set(runId, agent);
+    this.#probing.add(agent);
     const attributes = {
       ...lastAction.attributes,
       ...instance?.parameters,
@@ -101,8 +96,12 @@ export class BrokenAgentRecovery {
       CRM_meta_timeout: String(PROBE_TIMEOUT_MS),
     };
     const probe = { operation: 'monitor', intervalMs: 0, timeoutMs: PROBE_TIMEOUT_MS, attributes };
-    const run = { runId, class: standard, ...(provider ? { provider } : {}), type, resource, ...probe };
-    this.#outbox.emit({ kind: 'runAgent', run });
+    const run = { class: standard, ...(provider ? { provider } : {}), type, resource, ...probe };
+    this.#runner.start(run, (result, nowMs) => {
+      this.#probing.delete(agent);
+      this.#probed(agent, result);
+      this.#onResult(nowMs);
+    });
   }
 }
 

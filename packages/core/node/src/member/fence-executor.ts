@@ -14,7 +14,7 @@ import type { FenceAnswer, FenceCommand, FencingNote } from '@holdfast/protocol'
 import { type NodeContext, readOnly } from '../node-context.ts';
 import { logFenceRun } from './fence-run-log.ts';
 import type { Reboot, RebootOrder } from './local-fence-runs.ts';
-import type { RunIds } from './run-ids.ts';
+import type { Runner } from './runner.ts';
 
 /** Time without a leader after which a node completes a reboot itself, in detection timeouts. */
 const LEADERLESS_DETECTIONS = 3;
@@ -35,7 +35,7 @@ interface Running {
  */
 export class FenceExecutor {
   readonly #context: NodeContext;
-  readonly #runIds: RunIds;
+  readonly #runner: Runner;
   readonly #operations: OwnRecords;
   readonly #hasAuthority: () => boolean;
   readonly #running = new Map<number, Running>();
@@ -49,9 +49,9 @@ export class FenceExecutor {
   /** Until when a device may be switching this host off. */
   #targetedUntilMs = 0;
 
-  constructor(context: NodeContext, runIds: RunIds, operations: OwnRecords, hasAuthority: () => boolean) {
+  constructor(context: NodeContext, runner: Runner, operations: OwnRecords, hasAuthority: () => boolean) {
     this.#context = context;
-    this.#runIds = runIds;
+    this.#runner = runner;
     this.#operations = operations;
     this.#hasAuthority = hasAuthority;
   }
@@ -184,7 +184,7 @@ export class FenceExecutor {
       device = agent,
       powerOn,
     } = command;
-    const runId = this.#runIds.next();
+    const runId = this.#runner.next();
     this.#running.set(runId, running);
     if (targetIncarnation !== undefined && action !== 'on') {
       const note = { target, targetIncarnation, method: proves, device, ...(powerOn && { powerOn }) };

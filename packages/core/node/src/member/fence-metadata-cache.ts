@@ -3,7 +3,7 @@ import { parseAgentMetadata } from '@holdfast/formats';
 import { type Configuration, primitivesOf } from '@holdfast/model';
 import type { FenceResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
-import type { RunIds } from './run-ids.ts';
+import type { Runner } from './runner.ts';
 
 const METADATA_TIMEOUT_MS = 20_000;
 
@@ -16,14 +16,14 @@ export class FenceMetadataCache {
   /** Incremented whenever an agent's metadata has been read. */
   version = 0;
   readonly #outbox: Outbox;
-  readonly #runIds: RunIds;
+  readonly #runner: Runner;
   readonly #known = new Map<string, FenceAgentTraits>();
   readonly #inFlight = new Map<number, string>();
   #resources: Configuration['resources'] | undefined;
 
-  constructor(outbox: Outbox, runIds: RunIds) {
+  constructor(outbox: Outbox, runner: Runner) {
     this.#outbox = outbox;
-    this.#runIds = runIds;
+    this.#runner = runner;
   }
 
   readonly traitsOf = (agent: string): FenceAgentTraits => this.#known.get(agent) ?? traitsByName(agent);
@@ -51,7 +51,7 @@ export class FenceMetadataCache {
 
   #request(agent: string): void {
     if (this.#known.has(agent) || [...this.#inFlight.values()].includes(agent)) return;
-    const runId = this.#runIds.next();
+    const runId = this.#runner.next();
     this.#inFlight.set(runId, agent);
     const run = { runId, agent, action: 'metadata', parameters: {}, timeoutMs: METADATA_TIMEOUT_MS };
     this.#outbox.emit({ kind: 'runFence', run });

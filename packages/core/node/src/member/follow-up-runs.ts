@@ -11,7 +11,7 @@ import {
 import type { MemberFacts } from './member-facts.ts';
 import { checkRun, needsCheck, resultOfStep } from './migration-check.ts';
 import type { ResourceSlot } from './resource-slot.ts';
-import type { RunIds } from './run-ids.ts';
+import type { Runner } from './runner.ts';
 
 type Running = NonNullable<ResourceSlot['running']>;
 
@@ -30,12 +30,12 @@ export interface EndedRun {
 export class FollowUpRuns {
   readonly #facts: MemberFacts;
   readonly #outbox: Outbox;
-  readonly #runIds: RunIds;
+  readonly #runner: Runner;
 
-  constructor(facts: MemberFacts, outbox: Outbox, runIds: RunIds) {
+  constructor(facts: MemberFacts, outbox: Outbox, runner: Runner) {
     this.#facts = facts;
     this.#outbox = outbox;
-    this.#runIds = runIds;
+    this.#runner = runner;
   }
 
   /** Begins the second run of a job, if it needs one, and returns the id of that run. */
@@ -67,7 +67,7 @@ export class FollowUpRuns {
   }
 
   #run(slot: ResourceSlot, next: Running, runOf: (slot: ResourceSlot, running: Running) => AgentRun): number {
-    slot.running = { ...next, runId: this.#runIds.next() };
+    slot.running = { ...next, runId: this.#runner.next() };
     this.#outbox.emit({ kind: 'runAgent', run: runOf(slot, slot.running) });
     return slot.running.runId;
   }

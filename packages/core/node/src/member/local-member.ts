@@ -17,14 +17,14 @@ import { OperationExecutor } from './operation-executor.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { QuorumLoss } from './quorum-loss.ts';
 import { Reporter } from './reporter.ts';
-import type { RunIds } from './run-ids.ts';
+import type { Runner } from './runner.ts';
 import { PRIVATE_CHANGES_LEVEL } from './started-instance.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 import { WatchdogController } from './watchdog-controller.ts';
 
 /** The dependencies of `LocalMember` beyond the node context. */
 export interface LocalMemberParts {
-  readonly runIds: RunIds;
+  readonly runner: Runner;
   readonly memory: PersistedNodeState;
   /** The first incarnation on this boot of the host; 0 if unknown. */
   readonly bootSince: number;
@@ -60,12 +60,12 @@ export class LocalMember implements MemberFacts {
   #received: { to: string; term: number; transition: number; actions: number[] }[] = [];
 
   constructor(context: NodeContext, parts: LocalMemberParts) {
-    const { runIds, memory, bootSince } = parts;
+    const { runner, memory, bootSince } = parts;
     this.#context = context;
     this.#memory = memory;
     this.#bootSince = bootSince;
     this.lease = new AuthorityLease(context.timing.leaseMs);
-    this.operations = new OperationExecutor(this, { outbox: context.outbox, runIds, memory });
+    this.operations = new OperationExecutor(this, { outbox: context.outbox, runner, memory });
     this.#reporter = new Reporter(this.operations, context.timing.repeatMs);
     const takeover = new TakeoverConditions(context);
     this.#quorumLoss = new QuorumLoss(context, this.operations, this.lease, {
@@ -74,7 +74,7 @@ export class LocalMember implements MemberFacts {
       needsStop: () => takeover.needsStop,
     });
     const leaseHolds = () => this.lease.holds(context.nowMs);
-    this.fences = new FenceExecutor(context, runIds, this.operations, leaseHolds);
+    this.fences = new FenceExecutor(context, runner, this.operations, leaseHolds);
     this.#watchdog = new WatchdogController(context, memory.watchdog, {
       record: () => this.record,
       admitted: () => this.admitted,

@@ -30,7 +30,7 @@ import type { PersistedNodeState } from './persisted-node-state.ts';
 import { probeOf } from './persisted-resource.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
-import type { RunIds } from './run-ids.ts';
+import type { Runner } from './runner.ts';
 import { startedInstanceOf, timeoutFor } from './started-instance.ts';
 import { TransientAttributes } from './transient-attributes.ts';
 
@@ -54,7 +54,7 @@ export class OperationExecutor {
   readonly #facts: MemberFacts;
   readonly #outbox: Outbox;
   readonly #runs = new Map<number, ResourceSlot>();
-  readonly #runIds: RunIds;
+  readonly #runner: Runner;
   /** Results of operations that need no process, such as stopping or probing a fence device. */
   #instant: AgentResult[] = [];
   /** Runs that this node has cancelled and whose result is still outstanding. */
@@ -62,14 +62,14 @@ export class OperationExecutor {
   lastCallId: number;
   #activations: number;
 
-  constructor(facts: MemberFacts, parts: { outbox: Outbox; runIds: RunIds; memory: PersistedNodeState }) {
-    const { outbox, runIds, memory } = parts;
+  constructor(facts: MemberFacts, parts: { outbox: Outbox; runner: Runner; memory: PersistedNodeState }) {
+    const { outbox, runner, memory } = parts;
     this.#facts = facts;
     this.changes = new ChangeLog((resource) => memory.note(resource));
     this.attributes = new TransientAttributes(memory.attributes);
     this.#failures = new FailureCounter(facts, this.attributes, outbox);
     this.lastCallId = memory.lastCallId;
-    this.#agents = new AgentMetadataCache(outbox, runIds);
+    this.#agents = new AgentMetadataCache(outbox, runner, () => this.slots.completeHistories());
     const { changes, attributes } = this;
     this.slots = new ResourceSlots({ memory, agents: this.#agents, changes, attributes });
     this.#activations = this.slots
@@ -79,10 +79,10 @@ export class OperationExecutor {
     const { slots, intake } = this;
     const endRun = (slot: ResourceSlot) => this.#cancel(slot, 'newer');
     this.#recurring = new MonitorScheduler({ facts, slots, intake, changes, outbox, endRun });
-    this.#broken = new BrokenAgentRecovery(slots, outbox, runIds);
-    this.#followUps = new FollowUpRuns(facts, outbox, runIds);
+    this.#broken = new BrokenAgentRecovery(slots, outbox, runner, (nowMs) => this.#recurring.schedule(nowMs));
+    this.#followUps = new FollowUpRuns(facts, outbox, runner);
     this.#outbox = outbox;
-    this.#runIds = runIds;
+    this.#runner = runner;
   }
 
   advance(nowMs: number, wallMs: number): void {
@@ -103,14 +103,7 @@ export class OperationExecutor {
   }
 
   result(result: AgentResult, nowMs: number, wallMs: number): void {
-    if (this.#agents.result(result)) {
-      this.slots.completeHistories();
-      return;
-    }
-    if (this.#broken.result(result)) {
-      this.#recurring.schedule(nowMs);
-      return;
-    }
+    if (this.#runner.deliver(result, nowMs)) return;
     const slot = this.#runs.get(result.runId);
     const running = slot?.running;
     this.#runs.delete(result.runId);
@@ -284,7 +277,7 @@ export class OperationExecutor {
   }
 
   #start(slot: ResourceSlot, job: Job, wallMs: number): void {
-    const runId = this.#runIds.next();
+    const runId = this.#runner.next();
     const beganAt = Math.floor(wallMs / 1000);
     const { resource } = slot.history;
     const before = { instance: slot.instance, stopped: slot.activeSince === 0 };

@@ -12,7 +12,7 @@ import type { ApiResponse } from '@holdfast/protocol';
 import { RETRY_MS } from '../authority/witness-objects.ts';
 import type { PeerFinding } from '../io.ts';
 import type { LocalMember } from '../member/local-member.ts';
-import type { RunIds } from '../member/run-ids.ts';
+import type { Runner } from '../member/runner.ts';
 import type { NodeContext } from '../node-context.ts';
 import { type JointAuthority, nextJointAuthority, whyNotAlone } from '../permissions/may-continue-alone.ts';
 import { CLAIM_TURN_MS } from '../timing.ts';
@@ -72,10 +72,10 @@ export class TieBreak {
 
   constructor(
     context: NodeContext,
-    parts: { member: LocalMember; runIds: RunIds; fenceService: FenceService },
+    parts: { member: LocalMember; runner: Runner; fenceService: FenceService },
   ) {
-    const { member, runIds, fenceService: service } = parts;
-    const newEvidence = () => new TieEvidence(context, runIds, service.runs);
+    const { member, runner, fenceService: service } = parts;
+    const newEvidence = () => new TieEvidence(context, runner, service.runs);
     this.#context = context;
     this.#member = member;
     this.#service = service;

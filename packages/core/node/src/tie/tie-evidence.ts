@@ -10,7 +10,7 @@ import {
 } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
 import type { PeerFinding } from '../io.ts';
-import type { RunIds } from '../member/run-ids.ts';
+import type { Runner } from '../member/runner.ts';
 import type { Uses } from '../node-context.ts';
 
 type Context = Uses<'options' | 'timing' | 'timers' | 'outbox' | 'dirtyFlags' | 'nowMs' | 'wallMs'>;
@@ -46,7 +46,7 @@ export class TieEvidence {
   /** The last error of a query, while no device responds. */
   problem: TieProblem | undefined;
   readonly #context: Context;
-  readonly #runIds: RunIds;
+  readonly #runner: Runner;
   readonly #runs: AgentRuns;
   #round: Round | undefined;
   #nextRoundMs = 0;
@@ -59,10 +59,10 @@ export class TieEvidence {
   #first: number | PeerFinding | undefined;
   #wasPresent = false;
 
-  constructor(context: Context, runIds: RunIds, runs: AgentRuns) {
+  constructor(context: Context, runner: Runner, runs: AgentRuns) {
     this.#runs = runs;
     this.#context = context;
-    this.#runIds = runIds;
+    this.#runner = runner;
   }
 
   get isPeerDown(): boolean {
@@ -107,7 +107,7 @@ export class TieEvidence {
   }
 
   #probe(): number {
-    const token = this.#runIds.next();
+    const token = this.#runner.next();
     this.#context.outbox.emit({ kind: 'probePeer', token });
     return token;
   }

@@ -7,7 +7,7 @@ import { CommandGuard } from '../../src/member/command-guard.ts';
 import { OperationExecutor } from '../../src/member/operation-executor.ts';
 import { PersistedNodeState } from '../../src/member/persisted-node-state.ts';
 import { Reporter } from '../../src/member/reporter.ts';
-import { RunIds } from '../../src/member/run-ids.ts';
+import { Runner } from '../../src/member/runner.ts';
 import { Outbox } from '../../src/outbox.ts';
 import { Timers } from '../../src/timers.ts';
 
@@ -57,7 +57,11 @@ class ExecutorHarness {
     };
     const persist = () => undefined;
     const memory = new PersistedNodeState({ records: new Map(), bootId: '', incarnation: 4, persist });
-    this.executor = new OperationExecutor(facts, { outbox: this.outbox, runIds: new RunIds(), memory });
+    this.executor = new OperationExecutor(facts, {
+      outbox: this.outbox,
+      runner: new Runner(this.outbox),
+      memory,
+    });
   }
 
   command(what: GraphAction, token: Partial<Command['token']> = {}, afterIndex = 10): void {

@@ -15,6 +15,7 @@ import type { Hello } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
+import { KeyedProposals } from '../../replicated/keyed-proposals.ts';
 import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
 import { WAITS } from '../../waits.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
@@ -55,9 +56,9 @@ export class Admissions {
   /** The latest hello per node, with the peer id that the name had when it arrived. */
   readonly #hellos = new Map<string, { readonly hello: Hello; readonly peerId: string | undefined }>();
   /** Nodes for which a log entry is in flight. */
-  readonly #busy = new Set<string>();
+  readonly #busy: KeyedProposals<string>;
   /** Peer ids for which an `outdated` log entry is in flight. */
-  readonly #marking = new Set<string>();
+  readonly #marking: KeyedProposals<string>;
   #stopAllSinceMs = NEVER;
   #hadWatchdogFencing = false;
   /** Per node that has not reported yet, when to request its report. */
@@ -68,6 +69,8 @@ export class Admissions {
     { reports, leases, fencing, schedule, current, planner }: AdmissionParts,
   ) {
     this.#context = context;
+    this.#busy = new KeyedProposals(context.replica);
+    this.#marking = new KeyedProposals(context.replica);
     this.#reports = reports;
     this.#fencing = fencing;
     this.#schedule = schedule;
@@ -90,9 +93,7 @@ export class Admissions {
     const { replica, wallMs, outbox } = this.#context;
     const record = replica.state.members.get(name);
     if (record?.peerId !== peerId || record.outdated || this.#marking.has(peerId)) return;
-    this.#marking.add(peerId);
-    replica.propose([{ kind: 'outdated', node: name, peerId, problem, atMs: wallMs }], () => {
-      this.#marking.delete(peerId);
+    this.#marking.propose([peerId], [{ kind: 'outdated', node: name, peerId, problem, atMs: wallMs }], () => {
       outbox.log('error', 'member-outdated', `the store of ${name} is outdated: it lacks acknowledged data`, {
         node: name,
         problem,
@@ -387,15 +388,14 @@ export class Admissions {
     const commands = leavers.map(({ record: { name: node, incarnation }, keeps }) => {
       return { kind: 'left', node, incarnation, ...(keeps.length > 0 ? { keeps } : {}) } as const;
     });
-    for (const { node } of commands) this.#busy.add(node);
     const ownershipRecords = leavers.flatMap(({ record: { name: node, incarnation }, keeps }) =>
       keeps.map((instance) => ({ instance, node, incarnation })),
     );
-    replica.propose(
+    this.#busy.propose(
+      commands.map(({ node }) => node),
       ownershipRecords.length > 0 ? [{ kind: 'grant', holdings: ownershipRecords }, ...commands] : commands,
       (outcomes) => {
         for (const { node, incarnation } of commands) {
-          this.#busy.delete(node);
           if (outcomes === null || replica.state.members.get(node)?.status !== 'left') continue;
           outbox.log('info', 'member-left', `${node} left the cluster`, { node, incarnation });
           this.#reports.drop(node);
@@ -429,9 +429,7 @@ export class Admissions {
   }
 
   #commit(name: string, commands: readonly ReplicatedCommand[], done: () => void): void {
-    this.#busy.add(name);
-    this.#context.replica.propose(commands, (outcomes) => {
-      this.#busy.delete(name);
+    this.#busy.propose([name], commands, (outcomes) => {
       this.#reports.admitting.delete(name);
       if (outcomes !== null) done();
       this.#context.dirtyFlags.dirty = true;

@@ -1,5 +1,6 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
 import type { Uses } from '../../node-context.ts';
+import { KeyedProposals } from '../../replicated/keyed-proposals.ts';
 
 type Context = Uses<'replica'>;
 
@@ -11,10 +12,11 @@ export class RebootedDlmMembers {
   readonly #context: Context;
   readonly #reports: ReportRegistry;
   /** The nodes whose removal is in flight. */
-  readonly #dropping = new Set<string>();
+  readonly #dropping: KeyedProposals<string>;
 
   constructor(context: Context, reports: ReportRegistry) {
     this.#context = context;
+    this.#dropping = new KeyedProposals(context.replica);
     this.#reports = reports;
   }
 
@@ -25,8 +27,7 @@ export class RebootedDlmMembers {
       const report =
         member?.status === 'admitted' ? this.#reports.current(node, member.incarnation) : undefined;
       if (!report || incarnation >= report.bootSince || this.#dropping.has(node)) continue;
-      this.#dropping.add(node);
-      replica.propose([{ kind: 'dlmDrop', node, incarnation }], () => this.#dropping.delete(node));
+      this.#dropping.propose([node], [{ kind: 'dlmDrop', node, incarnation }]);
     }
   }
 }

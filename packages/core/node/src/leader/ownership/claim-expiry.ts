@@ -1,5 +1,6 @@
 import { assessOwnership, type Claim, type ReportRegistry } from '@holdfast/cluster-state';
 import type { Uses } from '../../node-context.ts';
+import { KeyedProposals } from '../../replicated/keyed-proposals.ts';
 
 type Context = Uses<'replica'>;
 
@@ -8,10 +9,11 @@ export class ClaimExpiry {
   readonly #context: Context;
   readonly #reports: ReportRegistry;
   /** Log indexes of the claims whose release is in flight. */
-  readonly #releasing = new Set<number>();
+  readonly #releasing: KeyedProposals<number>;
 
   constructor(context: Context, reports: ReportRegistry) {
     this.#context = context;
+    this.#releasing = new KeyedProposals(context.replica);
     this.#reports = reports;
   }
 
@@ -20,8 +22,7 @@ export class ClaimExpiry {
     for (const claim of replica.state.claims.all()) {
       const { name, index } = claim;
       if (this.#releasing.has(index) || !this.#hasOwnerStopped(claim)) continue;
-      this.#releasing.add(index);
-      replica.propose([{ kind: 'claimEnd', name, index }], () => this.#releasing.delete(index));
+      this.#releasing.propose([index], [{ kind: 'claimEnd', name, index }]);
     }
   }
 
