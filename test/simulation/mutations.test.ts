@@ -22,13 +22,13 @@ import { Flapping } from '../../packages/core/node/src/leader/members/flapping.t
 import { MigrationTargets } from '../../packages/core/node/src/leader/ownership/migration-targets.ts';
 import { OwnershipTracker } from '../../packages/core/node/src/leader/ownership/ownership-tracker.ts';
 import { StagedChangeExpiry } from '../../packages/core/node/src/leader/staged-change-expiry.ts';
-import { CommandGuard } from '../../packages/core/node/src/member/command-guard.ts';
-import { CommandIntake } from '../../packages/core/node/src/member/command-intake.ts';
 import { FenceExecutor } from '../../packages/core/node/src/member/fence-executor.ts';
 import { LocalMember } from '../../packages/core/node/src/member/local-member.ts';
-import { MonitorScheduler } from '../../packages/core/node/src/member/monitor-scheduler.ts';
 import { QuorumLoss } from '../../packages/core/node/src/member/quorum-loss.ts';
 import { WatchdogController } from '../../packages/core/node/src/member/watchdog-controller.ts';
+import { CommandGuard } from '../../packages/core/operations/src/command-guard.ts';
+import { CommandIntake } from '../../packages/core/operations/src/command-intake.ts';
+import { MonitorScheduler } from '../../packages/core/operations/src/monitor-scheduler.ts';
 import { StatusPublisher } from '../../packages/core/status/src/status-publisher.ts';
 import { ConfigurationFacts } from '../../packages/shared/model/src/configuration/configuration-facts.ts';
 import { FenceDevice } from '../../packages/testing/simulator/src/world/fence-device.ts';

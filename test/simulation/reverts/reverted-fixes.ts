@@ -202,7 +202,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 14,
   },
   'failed-migration': {
-    patches: [expression('core/node/src/member/follow-up-runs.ts', 'needsCheck(running, result)', 'false')],
+    patches: [expression('core/operations/src/follow-up-runs.ts', 'needsCheck(running, result)', 'false')],
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
     seed: 49,
   },
@@ -294,7 +294,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     seed: 74,
   },
   'inherited-instances': {
-    patches: [expression('core/node/src/member/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],
+    patches: [expression('core/operations/src/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],
     finding: /^S1-ticket: .* expired/,
     seed: 111,
   },

@@ -54,9 +54,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     test: 'does not rely on the grant that is being released',
   },
   'stale-migration-record': {
-    patches: [
-      expression('core/node/src/member/operation-history.ts', 'this.#forgetMigration()', 'undefined'),
-    ],
+    patches: [expression('core/operations/src/operation-history.ts', 'this.#forgetMigration()', 'undefined')],
     file: 'core/node/test/leader/ownership/failed-migration.test.ts',
     test: 'the record of a migration does not outlive',
   },
@@ -80,7 +78,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     patches: [
       expression(LOCAL_MEMBER, 'this.#expected.size > 0', 'false'),
       expression(
-        'core/node/src/member/resource-slots.ts',
+        'core/operations/src/resource-slots.ts',
         'activeSince > 0 || this.expected.has(id)',
         'activeSince > 0',
       ),

@@ -94,4 +94,4 @@ export { readTransitionKey, transitionKey } from './reports/transition-key.ts';
 export { backlogOf, isCutOff, stalledAtMs, stallOf, storesNothing } from './stalls.ts';
 export type { QuorumLossAction, TieProblem, TieState, WitnessResponse } from './tie-state.ts';
 export { soonestMs, type TimedPart } from './timed-part.ts';
-export { campaignRank, isVotePresent, witnessHasVeto } from './votes.ts';
+export { campaignRank, ELECTION_DETECTIONS, isVotePresent, witnessHasVeto } from './votes.ts';

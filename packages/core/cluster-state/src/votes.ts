@@ -1,6 +1,9 @@
 import type { Voter } from '@holdfast/consensus';
 import type { ReadOnlyNode } from './read-only-node.ts';
 
+/** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
+export const ELECTION_DETECTIONS = 3;
+
 /**
  * Returns true if a node's vote counts as present. After a partition the membership layer keeps a node on probation for
  * some seconds, although its vote already counts for the leader.

@@ -2,6 +2,7 @@
 
 export type { WitnessResponse } from '@holdfast/cluster-state';
 export { nodeAttributeChange } from '@holdfast/cluster-state';
+export { declarer } from '@holdfast/operations';
 export { emptyPolicyAnswer, failedPolicyAnswer, type PolicyAnswer, policyAnswer } from '@holdfast/planning';
 export { STATUS_TOPIC } from '@holdfast/status';
 export { type StoreReply, type StoreRequest, witnessExchange } from './authority/witness-protocol.ts';
@@ -22,7 +23,6 @@ export {
   isKnownResource,
   orderReprobe,
 } from './leader/transitions/resource-cleanup.ts';
-export { declarer } from './member/declared-failure.ts';
 export { SPARSE_MESH_LEVEL } from './mesh.ts';
 export { type NodeContext, readOnly } from './node-context.ts';
 export { decodePeerEnvelope } from './peer-envelope.ts';

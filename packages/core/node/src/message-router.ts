@@ -1,3 +1,4 @@
+import type { LocalFailover } from '@holdfast/availability';
 import { refusal } from '@holdfast/cluster-state';
 import type { Message } from '@holdfast/consensus';
 import type { FenceService } from '@holdfast/fencing';
@@ -5,7 +6,6 @@ import type { Message as MembershipMessage } from '@holdfast/membership';
 import type { ApiResponse, Envelope, PeerMessage } from '@holdfast/protocol';
 import type { StatusPublisher } from '@holdfast/status';
 import type { LeaseGranter } from './authority/lease-granter.ts';
-import type { LocalFailover } from './availability/local-failover.ts';
 import type { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { LeaderRole } from './leader/leader-role.ts';
 import type { LocalMember } from './member/local-member.ts';

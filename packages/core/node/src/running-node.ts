@@ -1,3 +1,4 @@
+import { LocalFailover } from '@holdfast/availability';
 import {
   MaintenanceScope,
   type ReadSnapshot,
@@ -7,6 +8,7 @@ import {
 } from '@holdfast/cluster-state';
 import { Membership, type OwnProgress } from '@holdfast/membership';
 import type { RevisionedConfiguration } from '@holdfast/model';
+import { PersistedNodeState, Runner } from '@holdfast/operations';
 import { PolicyEngineWarmup } from '@holdfast/planning';
 import { NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
 import {
@@ -26,7 +28,6 @@ import { ObjectStoreMonitor } from './authority/object-store-monitor.ts';
 import { StallResponse } from './authority/stall-response.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
 import { WonWitnessObjects } from './authority/won-witness-objects.ts';
-import { LocalFailover } from './availability/local-failover.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import { DirtyFlags } from './dirty-flags.ts';
 import { ErrorBoundaries, guarded } from './error-boundaries.ts';
@@ -43,8 +44,6 @@ import { Lifecycle } from './lifecycle/lifecycle-machine.ts';
 import { FenceMetadataCache } from './member/fence-metadata-cache.ts';
 import { LocalFenceRuns } from './member/local-fence-runs.ts';
 import { LocalMember } from './member/local-member.ts';
-import { PersistedNodeState } from './member/persisted-node-state.ts';
-import { Runner } from './member/runner.ts';
 import { MemberList } from './member-list.ts';
 import { MembershipDriver } from './membership-driver.ts';
 import { Mesh } from './mesh.ts';

@@ -6,9 +6,6 @@ import type { MemberTiming } from '@holdfast/protocol';
 /** Lowest feature level at which the log records the timing of the cluster and of each node. */
 export const RECORDED_TIMING_LEVEL = 8;
 
-/** Replacing a lost leader takes one detection timeout, and up to two more after a split vote. */
-export const ELECTION_DETECTIONS = 3;
-
 /** The number of times that a watchdog is fed within its timeout. */
 export const WATCHDOG_FEEDINGS = 8;
 

@@ -1,6 +1,6 @@
 import { REACHED, STORE_ATTRIBUTE, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
-import type { TransientAttributes } from '../member/transient-attributes.ts';
+import type { TransientAttributes } from '@holdfast/operations';
 import type { Uses } from '../node-context.ts';
 import { DEGRADED_POLL_MS, POLL_MS } from './witness-objects.ts';
 

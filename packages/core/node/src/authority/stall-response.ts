@@ -9,10 +9,9 @@ import {
 import { isMajority } from '@holdfast/consensus';
 import type { OwnProgress } from '@holdfast/membership';
 import { hasFailed, ownershipSubject } from '@holdfast/model';
+import type { ResourceSlot, ResourceSlots } from '@holdfast/operations';
 import { NEVER } from '@holdfast/ports';
 import type { LeaderRole } from '../leader/leader-role.ts';
-import type { ResourceSlot } from '../member/resource-slot.ts';
-import type { ResourceSlots } from '../member/resource-slots.ts';
 import type { Uses } from '../node-context.ts';
 import { WAITS } from '../waits.ts';
 

@@ -1,6 +1,7 @@
 import { type ReadOnlyLeader, ReportRegistry, type TimedPart, usesTicket } from '@holdfast/cluster-state';
 import type { FenceService } from '@holdfast/fencing';
 import type { Configuration } from '@holdfast/model';
+import { declaredFailureIn } from '@holdfast/operations';
 import {
   FailoverPreparation,
   hasSamePlacement,
@@ -20,7 +21,6 @@ import {
 } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import { guarded } from '../error-boundaries.ts';
-import { declaredFailureIn } from '../member/declared-failure.ts';
 import { type NodeContext, readOnly } from '../node-context.ts';
 import { TicketRevoker } from '../tickets/ticket-revoker.ts';
 import { followed } from '../timers.ts';

@@ -8,13 +8,13 @@ import {
   type RunResult,
   resultOf,
 } from '@holdfast/fencing';
+import type { Runner } from '@holdfast/operations';
 import { ownFenceBans } from '@holdfast/planning';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import type { FenceAnswer, FenceCommand, FencingNote } from '@holdfast/protocol';
 import { type NodeContext, readOnly } from '../node-context.ts';
 import { logFenceRun } from './fence-run-log.ts';
 import type { Reboot, RebootOrder } from './local-fence-runs.ts';
-import type { Runner } from './runner.ts';
 
 /** Time without a leader after which a node completes a reboot itself, in detection timeouts. */
 const LEADERLESS_DETECTIONS = 3;

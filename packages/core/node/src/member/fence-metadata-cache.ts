@@ -1,9 +1,9 @@
 import { type FenceAgentTraits, traitsByMetadata, traitsByName } from '@holdfast/fencing';
 import { parseAgentMetadata } from '@holdfast/formats';
 import { type Configuration, primitivesOf } from '@holdfast/model';
+import type { Runner } from '@holdfast/operations';
 import type { FenceResult } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
-import type { Runner } from './runner.ts';
 
 const METADATA_TIMEOUT_MS = 20_000;
 

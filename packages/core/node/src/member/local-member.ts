@@ -1,5 +1,13 @@
 import type { MemberRecord, QuorumLossAction } from '@holdfast/cluster-state';
 import { type GraphAction, ownershipSubject } from '@holdfast/model';
+import type { MemberFacts, PersistedNodeState, Runner } from '@holdfast/operations';
+import {
+  currentMeta,
+  MIGRATION_CHECK_LEVEL,
+  OperationExecutor,
+  PRIVATE_CHANGES_LEVEL,
+  withAgentMeta,
+} from '@holdfast/operations';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
@@ -9,16 +17,9 @@ import type { NodeContext } from '../node-context.ts';
 import { isAdmitted, whyNoAuthority, whyNotGranted } from '../permissions/may-start.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
-import { currentMeta, withAgentMeta } from './agent-meta.ts';
 import { FenceExecutor } from './fence-executor.ts';
-import type { MemberFacts } from './member-facts.ts';
-import { MIGRATION_CHECK_LEVEL } from './migration-check.ts';
-import { OperationExecutor } from './operation-executor.ts';
-import type { PersistedNodeState } from './persisted-node-state.ts';
 import { QuorumLoss } from './quorum-loss.ts';
 import { Reporter } from './reporter.ts';
-import type { Runner } from './runner.ts';
-import { PRIVATE_CHANGES_LEVEL } from './started-instance.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 import { WatchdogController } from './watchdog-controller.ts';
 

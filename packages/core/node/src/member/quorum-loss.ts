@@ -1,10 +1,10 @@
 import { isLimited, type QuorumLossAction } from '@holdfast/cluster-state';
+import type { OperationExecutor } from '@holdfast/operations';
 import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { Uses } from '../node-context.ts';
 import { overdueTicket, ticketTimeMs, withdrawnTicketUses } from '../tickets/lost-tickets.ts';
 import { WAITS } from '../waits.ts';
-import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 
 type Context = Uses<

@@ -1,6 +1,6 @@
+import type { OperationExecutor } from '@holdfast/operations';
 import type { FencingNote, MemberReport } from '@holdfast/protocol';
 import type { Timers } from '../timers.ts';
-import type { OperationExecutor } from './operation-executor.ts';
 
 /** The fields of a report that do not come from `OperationExecutor`. */
 export interface ReportBasis {

@@ -1,8 +1,9 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
+import { ELECTION_DETECTIONS } from '@holdfast/cluster-state';
+import type { ArmedWatchdogRecord } from '@holdfast/operations';
 import { NEVER } from '@holdfast/ports';
 import type { Uses } from '../node-context.ts';
-import { ELECTION_DETECTIONS, toleranceOf, WATCHDOG_FEEDINGS } from '../timing.ts';
-import type { ArmedWatchdogRecord } from './armed-watchdog-record.ts';
+import { toleranceOf, WATCHDOG_FEEDINGS } from '../timing.ts';
 
 type Context = Uses<
   | 'timing'

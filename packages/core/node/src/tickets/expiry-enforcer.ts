@@ -1,7 +1,7 @@
 import { resourceIdOf, ticketExpiryMs, ticketLapse } from '@holdfast/model';
+import type { OperationExecutor } from '@holdfast/operations';
 import { NEVER } from '@holdfast/ports';
 import type { LocalMember } from '../member/local-member.ts';
-import type { OperationExecutor } from '../member/operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from '../member/stop-timeout.ts';
 import type { Uses } from '../node-context.ts';
 import { ticketTimeMs, withdrawnTicketUses } from './lost-tickets.ts';

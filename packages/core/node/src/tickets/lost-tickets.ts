@@ -6,8 +6,8 @@ import {
   ownershipSubject,
   promotedOwnership,
 } from '@holdfast/model';
+import type { ResourceSlots } from '@holdfast/operations';
 import { readCluster, type TicketNeed } from '@holdfast/policy-engine';
-import type { ResourceSlots } from '../member/resource-slots.ts';
 import type { Uses } from '../node-context.ts';
 
 type Context = Uses<'options' | 'replica' | 'autonomy' | 'clock' | 'nowMs' | 'wallMs'>;

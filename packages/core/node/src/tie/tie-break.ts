@@ -7,12 +7,12 @@ import {
   type FenceService,
   type Requester,
 } from '@holdfast/fencing';
+import type { Runner } from '@holdfast/operations';
 import { NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
 import { RETRY_MS } from '../authority/witness-objects.ts';
 import type { PeerFinding } from '../io.ts';
 import type { LocalMember } from '../member/local-member.ts';
-import type { Runner } from '../member/runner.ts';
 import type { NodeContext } from '../node-context.ts';
 import { type JointAuthority, nextJointAuthority, whyNotAlone } from '../permissions/may-continue-alone.ts';
 import { CLAIM_TURN_MS } from '../timing.ts';

@@ -8,9 +8,9 @@ import {
   powerQueryCommand,
   type RunResult,
 } from '@holdfast/fencing';
+import type { Runner } from '@holdfast/operations';
 import { NEVER } from '@holdfast/ports';
 import type { PeerFinding } from '../io.ts';
-import type { Runner } from '../member/runner.ts';
 import type { Uses } from '../node-context.ts';
 
 type Context = Uses<'options' | 'timing' | 'timers' | 'outbox' | 'dirtyFlags' | 'nowMs' | 'wallMs'>;

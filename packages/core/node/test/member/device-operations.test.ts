@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { runDevice } from '../../../operations/src/device-operations.ts';
+import type { Job, ResourceSlot } from '../../../operations/src/resource-slot.ts';
 import type { NodeOutput } from '../../src/io.ts';
-import { runDevice } from '../../src/member/device-operations.ts';
-import type { Job, ResourceSlot } from '../../src/member/resource-slot.ts';
 import type { Outbox } from '../../src/outbox.ts';
 
 test('a fence device is monitored with its pcmk_monitor_action, timeout and retries', () => {

@@ -1,6 +1,6 @@
 import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
 import { afterEach, expect, test, vi } from 'vitest';
-import { ResourceSlot } from '../../src/member/resource-slot.ts';
+import { ResourceSlot } from '../../../operations/src/resource-slot.ts';
 
 const RESOURCES = 40;
 

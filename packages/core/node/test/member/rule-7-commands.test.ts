@@ -3,11 +3,11 @@ import type { AgentResult, AgentRun } from '@holdfast/ports';
 import type { Command, MemberReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { provesStopped } from '../../../cluster-state/src/reports/history-records.ts';
-import { CommandGuard } from '../../src/member/command-guard.ts';
-import { OperationExecutor } from '../../src/member/operation-executor.ts';
-import { PersistedNodeState } from '../../src/member/persisted-node-state.ts';
+import { CommandGuard } from '../../../operations/src/command-guard.ts';
+import { OperationExecutor } from '../../../operations/src/operation-executor.ts';
+import { PersistedNodeState } from '../../../operations/src/persisted-node-state.ts';
+import { Runner } from '../../../operations/src/runner.ts';
 import { Reporter } from '../../src/member/reporter.ts';
-import { Runner } from '../../src/member/runner.ts';
 import { Outbox } from '../../src/outbox.ts';
 import { Timers } from '../../src/timers.ts';
 

@@ -1,8 +1,8 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
 import { breaksTie } from '@holdfast/fencing';
 import { type ActionGraph, type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import { operationDigests } from '@holdfast/operations';
 import { executingNode } from '@holdfast/transition';
-import { operationDigests } from '../../member/operation-digests.ts';
 import type { Uses } from '../../node-context.ts';
 
 type Context = Uses<'replica' | 'nowMs'>;

@@ -1,12 +1,12 @@
 import { OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import type { Outbox } from '../outbox.ts';
 import type { ChangeLog } from './change-log.ts';
 import type { CommandIntake } from './command-intake.ts';
 import { awaitsFirstResult } from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 import type { ResourceSlots } from './resource-slots.ts';
+import type { AgentOutbox } from './runner.ts';
 
 /** The components that the monitor scheduler uses. */
 export interface MonitorSchedulerParts {
@@ -14,7 +14,7 @@ export interface MonitorSchedulerParts {
   readonly slots: ResourceSlots;
   readonly intake: CommandIntake;
   readonly changes: ChangeLog;
-  readonly outbox: Outbox;
+  readonly outbox: AgentOutbox;
   /** Cancels the running operation of a resource. */
   readonly endRun: (slot: ResourceSlot) => void;
 }

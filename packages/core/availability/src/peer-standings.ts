@@ -1,22 +1,9 @@
 import type { TimedPart } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import type { ServiceStanding, Standings } from '@holdfast/protocol';
-import type { Uses } from '../node-context.ts';
 import { leadMs } from './absent-peers.ts';
 import type { Candidate } from './election.ts';
-
-type Context = Uses<
-  | 'options'
-  | 'timing'
-  | 'timers'
-  | 'outbox'
-  | 'replica'
-  | 'membership'
-  | 'mesh'
-  | 'incarnation'
-  | 'nowMs'
-  | 'wallMs'
->;
+import type { LocalNode } from './local-node.ts';
 
 /** How often a holder calls an absent peer, which bounds the time with two holders after a partition. */
 const CALL_INTERVAL_MS = 50;
@@ -40,7 +27,7 @@ export class PeerStandings {
     },
     nextDeadlineMs: () => this.#callAtMs,
   };
-  readonly #context: Context;
+  readonly #context: LocalNode;
   readonly #received = new Map<string, Received>();
   #sequence = 0;
   #own: Content | undefined;
@@ -49,7 +36,7 @@ export class PeerStandings {
   #repeatAtMs = NEVER;
   #callAtMs = NEVER;
 
-  constructor(context: Context) {
+  constructor(context: LocalNode) {
     this.#context = context;
   }
 

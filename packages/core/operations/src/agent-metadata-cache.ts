@@ -1,8 +1,7 @@
 import { parseAgentMetadata } from '@holdfast/formats';
 import { type GraphAction, OP_STATUS } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import type { Outbox } from '../outbox.ts';
-import type { Runner } from './runner.ts';
+import type { AgentOutbox, Runner } from './runner.ts';
 
 /** The class, provider and type that identify an agent. */
 export type AgentOf = Pick<NonNullable<GraphAction['resource']>, 'class' | 'provider' | 'type'>;
@@ -22,14 +21,14 @@ const METADATA_TIMEOUT_MS = 30_000;
  * agents are upgraded while the daemon is down. A failed read is retried on the next use.
  */
 export class AgentMetadataCache {
-  readonly #outbox: Outbox;
+  readonly #outbox: AgentOutbox;
   readonly #runner: Runner;
   readonly #onResult: () => void;
   readonly #known = new Map<string, AgentFacts>();
   readonly #inFlight = new Set<string>();
 
   /** @param onResult called after each attempt to read metadata */
-  constructor(outbox: Outbox, runner: Runner, onResult: () => void) {
+  constructor(outbox: AgentOutbox, runner: Runner, onResult: () => void) {
     this.#onResult = onResult;
     this.#outbox = outbox;
     this.#runner = runner;

@@ -1,13 +1,12 @@
 import { isBrokenAgentRecord } from '@holdfast/cluster-state';
 import { OCF, OP_STATUS } from '@holdfast/model';
 import { type AgentResult, NEVER } from '@holdfast/ports';
-import type { Outbox } from '../outbox.ts';
 import { agentName } from './agent-metadata-cache.ts';
 import { isProbe } from './job-result.ts';
 import { PROBE_TIMEOUT_MS } from './migration-check.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 import type { ResourceSlots } from './resource-slots.ts';
-import type { Runner } from './runner.ts';
+import type { AgentOutbox, Runner } from './runner.ts';
 
 /** How often a broken agent is tried again, in milliseconds. */
 const RETRY_MS = 5000;
@@ -34,14 +33,14 @@ export function withBrokenAgent(job: Job, result: AgentResult, mayHaveInstance: 
 /** Probes with each broken agent until it runs again, and then withdraws the failures that it has caused. */
 export class BrokenAgentRecovery {
   readonly #slots: ResourceSlots;
-  readonly #outbox: Outbox;
+  readonly #outbox: AgentOutbox;
   readonly #runner: Runner;
   readonly #onResult: (nowMs: number) => void;
   /** The agents whose probe is in flight. */
   readonly #probing = new Set<string>();
   #dueMs = NEVER;
 
-  constructor(slots: ResourceSlots, outbox: Outbox, runner: Runner, onResult: (nowMs: number) => void) {
+  constructor(slots: ResourceSlots, outbox: AgentOutbox, runner: Runner, onResult: (nowMs: number) => void) {
     this.#onResult = onResult;
     this.#slots = slots;
     this.#outbox = outbox;

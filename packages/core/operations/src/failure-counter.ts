@@ -2,10 +2,10 @@ import { hasFailed, OCF, OP_STATUS } from '@holdfast/model';
 import { formatStreak, parseStreak, type Streak, streakAttribute } from '@holdfast/planning';
 import { crashLoopAttribute } from '@holdfast/policy-engine';
 import { type AgentResult, NEVER } from '@holdfast/ports';
-import type { Outbox } from '../outbox.ts';
 import { isProbe } from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
+import type { AgentOutbox } from './runner.ts';
 import type { TransientAttributes } from './transient-attributes.ts';
 
 /** How long an instance must work after its start for its next failure not to be a crash loop. Milliseconds. */
@@ -23,12 +23,12 @@ const FORGOTTEN_MS = 30 * 60_000;
 export class FailureCounter {
   readonly #facts: MemberFacts;
   readonly #attributes: TransientAttributes;
-  readonly #outbox: Outbox;
+  readonly #outbox: AgentOutbox;
   /** The revisions of the definition at the last failure, for each instance whose streak counts failures. */
   readonly #failedWith = new Map<string, string>();
   #reviewedIndex = -1;
 
-  constructor(facts: MemberFacts, attributes: TransientAttributes, outbox: Outbox) {
+  constructor(facts: MemberFacts, attributes: TransientAttributes, outbox: AgentOutbox) {
     this.#facts = facts;
     this.#attributes = attributes;
     this.#outbox = outbox;

@@ -1,17 +1,15 @@
-import { isCutOff, type TimedPart } from '@holdfast/cluster-state';
+import { ELECTION_DETECTIONS, isCutOff, type TimedPart } from '@holdfast/cluster-state';
 import { AVAILABILITY_LEVEL, type GraphAction } from '@holdfast/model';
+import type { Runner } from '@holdfast/operations';
 import { availableFamilies, type FloatingService, type LocalSituation } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type { ServiceStanding, Standings } from '@holdfast/protocol';
 import { isProbe } from '@holdfast/transition';
-import type { LocalMember } from '../member/local-member.ts';
-import type { Runner } from '../member/runner.ts';
-import type { NodeContext } from '../node-context.ts';
-import { ELECTION_DETECTIONS } from '../timing.ts';
 import { findAbsent } from './absent-peers.ts';
 import { AddressProbes } from './address-probes.ts';
 import { type Candidate, elect, PINNED_SCORE } from './election.ts';
 import { LocalFamily } from './local-family.ts';
+import type { LocalNode, LocalRole } from './local-node.ts';
 import { PeerStandings } from './peer-standings.ts';
 
 /** Lowest feature level at which every leader, even a witness, notifies the others when to act. */
@@ -25,8 +23,8 @@ const PLANS_PER_STEP = 4;
  */
 export class LocalFailover implements TimedPart {
   readonly peers: PeerStandings;
-  readonly #context: NodeContext;
-  readonly #member: LocalMember;
+  readonly #context: LocalNode;
+  readonly #member: LocalRole;
   readonly #probes: AddressProbes;
   /**
    * Until when a new daemon tries to reach its peers, which takes name lookups, handshakes and perhaps a second dial.
@@ -44,7 +42,7 @@ export class LocalFailover implements TimedPart {
   /** The services that also run on a peer, with whether that is recorded in the history. */
   readonly #overlaps = new Map<string, boolean>();
 
-  constructor(context: NodeContext, parts: { member: LocalMember; runner: Runner }) {
+  constructor(context: LocalNode, parts: { member: LocalRole; runner: Runner }) {
     this.#context = context;
     this.#member = parts.member;
     this.peers = new PeerStandings(context);

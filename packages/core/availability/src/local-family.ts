@@ -1,4 +1,5 @@
 import type { GraphAction } from '@holdfast/model';
+import { withAgentMeta } from '@holdfast/operations';
 import {
   type AvailableFamily,
   type FloatingService,
@@ -9,9 +10,7 @@ import {
   remainingMs,
   streakAttribute,
 } from '@holdfast/planning';
-import { withAgentMeta } from '../member/agent-meta.ts';
-import type { OperationExecutor } from '../member/operation-executor.ts';
-import { type NodeContext, readOnly } from '../node-context.ts';
+import type { LocalNode, LocalOperations } from './local-node.ts';
 
 /** A plan is computed again at this interval, because failures expire and date rules change. */
 const REPLAN_MS = 2000;
@@ -22,13 +21,13 @@ const REPEAT_MS = 1000;
 export class LocalFamily {
   readonly definition: AvailableFamily;
   plan: LocalPlan | undefined;
-  readonly #context: NodeContext;
-  readonly #operations: OperationExecutor;
+  readonly #context: LocalNode;
+  readonly #operations: LocalOperations;
   #plannedFor = '';
   /** When each operation was last begun, by its key. */
   readonly #beganMs = new Map<string, number>();
 
-  constructor(context: NodeContext, operations: OperationExecutor, definition: AvailableFamily) {
+  constructor(context: LocalNode, operations: LocalOperations, definition: AvailableFamily) {
     this.#context = context;
     this.#operations = operations;
     this.definition = definition;
@@ -58,7 +57,7 @@ export class LocalFamily {
     if (basis === this.#plannedFor) return false;
     this.#plannedFor = basis;
     const records = { attributes, slots: { all: () => slots, possiblyActive: () => [] } };
-    this.plan = planLocally(readOnly(this.#context), records, this.definition, situation);
+    this.plan = planLocally(this.#context, records, this.definition, situation);
     return true;
   }
 

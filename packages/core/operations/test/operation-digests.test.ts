@@ -1,7 +1,7 @@
 import type { GraphAction } from '@holdfast/model';
 import { parameterDigest } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
-import { operationDigests } from '../../src/member/operation-digests.ts';
+import { operationDigests } from '../src/operation-digests.ts';
 
 test("operation digests cover the resource's parameters, not the attributes that the cluster adds", () => {
   const attributes = { state: '/x', CRM_meta_timeout: '20000', pcmk_external_ip: '192.0.2.1' };

@@ -1,6 +1,5 @@
 import { OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
-import type { Outbox } from '../outbox.ts';
 import {
   countRestore,
   deletedTooOften,
@@ -11,7 +10,7 @@ import {
 import type { MemberFacts } from './member-facts.ts';
 import { checkRun, needsCheck, resultOfStep } from './migration-check.ts';
 import type { ResourceSlot } from './resource-slot.ts';
-import type { Runner } from './runner.ts';
+import type { AgentOutbox, Runner } from './runner.ts';
 
 type Running = NonNullable<ResourceSlot['running']>;
 
@@ -29,10 +28,10 @@ export interface EndedRun {
  */
 export class FollowUpRuns {
   readonly #facts: MemberFacts;
-  readonly #outbox: Outbox;
+  readonly #outbox: AgentOutbox;
   readonly #runner: Runner;
 
-  constructor(facts: MemberFacts, outbox: Outbox, runner: Runner) {
+  constructor(facts: MemberFacts, outbox: AgentOutbox, runner: Runner) {
     this.#facts = facts;
     this.#outbox = outbox;
     this.#runner = runner;

@@ -1,7 +1,7 @@
 import { OCF, OP_STATUS, parseDurationMs } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
-import type { Outbox } from '../outbox.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
+import type { AgentOutbox } from './runner.ts';
 
 /** Default total number of attempts of a failing device monitor (`pcmk_monitor_retries`). */
 const MONITOR_ATTEMPTS = 2;
@@ -14,7 +14,7 @@ export function runDevice(
   slot: ResourceSlot,
   job: Job,
   runId: number,
-  outbox: Outbox,
+  outbox: AgentOutbox,
 ): AgentResult | undefined {
   const { operation, intervalMs, timeoutMs, action } = job;
   if (operation === 'start' || (operation === 'monitor' && intervalMs > 0)) {

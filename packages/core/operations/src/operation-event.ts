@@ -1,9 +1,9 @@
 import { hasFailed, OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { EventFields } from '@holdfast/protocol';
-import type { Outbox } from '../outbox.ts';
 import { isProbe } from './job-result.ts';
 import type { Job } from './resource-slot.ts';
+import type { AgentOutbox } from './runner.ts';
 
 /** Maximum length of the agent output that is kept, for failed and for successful operations. */
 const MAX_CHARS = { failed: 2000, done: 500 } as const;
@@ -17,14 +17,14 @@ export interface FinishedOperation {
 }
 
 /** Logs a finished operation for the cluster's history. */
-export function logOperation(outbox: Outbox, finished: FinishedOperation): void {
+export function logOperation(outbox: AgentOutbox, finished: FinishedOperation): void {
   const event = operationEvent(finished);
   // A probe is not logged as `operation-failed`, so one that could not determine the state is a warning here.
   const level = isProbe(finished.job) && finished.result.rcCode === OCF.error ? 'warn' : 'debug';
   if (event) outbox.log(level, 'operation-ended', operationEventMessage(event), event);
 }
 
-export function logNotification(outbox: Outbox, resource: string, result: AgentResult): void {
+export function logNotification(outbox: AgentOutbox, resource: string, result: AgentResult): void {
   const { rcCode, opStatus, exitReason = null } = result;
   if (!hasFailed(opStatus, rcCode, OCF.ok) || rcCode === OCF.unimplemented) return;
   const fields = { resource, rcCode, opStatus, reason: exitReason };

@@ -1,6 +1,5 @@
 import { hasFailed, OCF, OP_STATUS, ownershipSubject, STARTING } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
-import type { Outbox } from '../outbox.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
 import { BrokenAgentRecovery, withBrokenAgent } from './broken-agent-recovery.ts';
 import { ChangeLog } from './change-log.ts';
@@ -30,7 +29,7 @@ import type { PersistedNodeState } from './persisted-node-state.ts';
 import { probeOf } from './persisted-resource.ts';
 import type { Job, ResourceSlot } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
-import type { Runner } from './runner.ts';
+import type { AgentOutbox, Runner } from './runner.ts';
 import { startedInstanceOf, timeoutFor } from './started-instance.ts';
 import { TransientAttributes } from './transient-attributes.ts';
 
@@ -52,7 +51,7 @@ export class OperationExecutor {
   readonly #broken: BrokenAgentRecovery;
   readonly #failures: FailureCounter;
   readonly #facts: MemberFacts;
-  readonly #outbox: Outbox;
+  readonly #outbox: AgentOutbox;
   readonly #runs = new Map<number, ResourceSlot>();
   readonly #runner: Runner;
   /** Results of operations that need no process, such as stopping or probing a fence device. */
@@ -62,7 +61,10 @@ export class OperationExecutor {
   lastCallId: number;
   #activations: number;
 
-  constructor(facts: MemberFacts, parts: { outbox: Outbox; runner: Runner; memory: PersistedNodeState }) {
+  constructor(
+    facts: MemberFacts,
+    parts: { outbox: AgentOutbox; runner: Runner; memory: PersistedNodeState },
+  ) {
     const { outbox, runner, memory } = parts;
     this.#facts = facts;
     this.changes = new ChangeLog((resource) => memory.note(resource));

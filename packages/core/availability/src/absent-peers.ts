@@ -1,8 +1,6 @@
 import { isMerelyExpired, type MemberRecord, type ReplicatedState } from '@holdfast/cluster-state';
 import type { PeerState } from '@holdfast/membership';
-import type { Uses } from '../node-context.ts';
-
-type Context = Uses<'options' | 'timing' | 'timers' | 'replica' | 'membership' | 'nowMs' | 'wallMs'>;
+import type { LocalNode } from './local-node.ts';
 
 /** How long before a peer counts as absent this node prepares to take over: enough to plan and to probe an address. */
 const LEAD_MS = 300;
@@ -16,7 +14,7 @@ export interface Absence {
   readonly isImminent: boolean;
 }
 
-export function leadMs({ timing }: Context): number {
+export function leadMs({ timing }: LocalNode): number {
   return Math.min(LEAD_MS, timing.detectionMs / 2);
 }
 
@@ -26,7 +24,7 @@ export function leadMs({ timing }: Context): number {
  * @param triedAtMs when this daemon has tried for long enough to reach a peer that it has never heard
  * @param hasAuthority whether the log is current; if not, a node that it shows as down may have booted since
  */
-export function findAbsent(context: Context, triedAtMs: number, hasAuthority: boolean): Absence {
+export function findAbsent(context: LocalNode, triedAtMs: number, hasAuthority: boolean): Absence {
   const { replica, membership, timing, nowMs, timers } = context;
   const absent: string[] = [];
   let isImminent = false;
@@ -65,7 +63,7 @@ function isDown({ confirmations }: ReplicatedState, { name, status, incarnation 
  * others. The log does not know such an incarnation, so only the times tell whether a later fencing has ended it.
  */
 function hasBooted(
-  { membership, replica, nowMs, wallMs }: Context,
+  { membership, replica, nowMs, wallMs }: LocalNode,
   { name, incarnation }: MemberRecord,
 ): boolean {
   const peer = membership.peer(name);

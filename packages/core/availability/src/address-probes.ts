@@ -1,9 +1,7 @@
 import { addressParameters, type GraphAction, OCF, OP_STATUS, skippedEntriesMeta } from '@holdfast/model';
+import type { Runner } from '@holdfast/operations';
 import type { AgentResult } from '@holdfast/ports';
-import type { Runner } from '../member/runner.ts';
-import type { Uses } from '../node-context.ts';
-
-type Context = Uses<'outbox' | 'nowMs' | 'replica'>;
+import type { LocalNode } from './local-node.ts';
 
 /** The pause between two probes of an address, and how long a silence counts. */
 const PAUSE_MS = 200;
@@ -28,12 +26,12 @@ interface Probe {
  * Holdfast's own agents for both, so that they also work for the addresses of other agents.
  */
 export class AddressProbes {
-  readonly #context: Context;
+  readonly #context: LocalNode;
   readonly #runner: Runner;
   /** By the id of the resource. */
   readonly #probes = new Map<string, Probe>();
 
-  constructor(context: Context, runner: Runner) {
+  constructor(context: LocalNode, runner: Runner) {
     this.#context = context;
     this.#runner = runner;
   }
