@@ -115,7 +115,11 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
         '!isMajority(consensus.members.members.voters, remains)',
         'true',
       ),
-      expression('core/node/src/leader/members/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
+      expression(
+        'core/node/src/leader/members/admissions.ts',
+        'this.departures.releaseIfExited(record)',
+        'false',
+      ),
     ],
     finding: /^L6-reset-cause: .* fences .* code 0/,
     seed: 130,

@@ -110,12 +110,24 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     test: 'is not listed with the advice of a cleanup',
   },
   'leader-leaves-with-vote': {
-    patches: [expression(ADMISSIONS, 'consensus.isActiveFollower(name)', 'false')],
+    patches: [
+      expression(
+        'core/cluster-state/src/peers.ts',
+        'isAdmitted && consensus.isActiveFollower(name)',
+        'false',
+      ),
+    ],
     file: 'core/node/test/authority/two-nodes-leave.test.ts',
     test: 'does not take its vote with it',
   },
   'damped-successor': {
-    patches: [expression(ADMISSIONS, 'this.#isFollowing(voter.name)', 'false')],
+    patches: [
+      expression(
+        'core/node/src/leader/members/departures.ts',
+        'isFollowing(this.#context, voter.name)',
+        'false',
+      ),
+    ],
     file: 'core/node/test/authority/two-nodes-leave.test.ts',
     test: 'hands over without waiting for the damping to end',
   },

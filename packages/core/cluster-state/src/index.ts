@@ -1,6 +1,7 @@
 /** @holdfast/cluster-state: the replicated state, the nodes' reports, and read-only views of a node. See README.md. */
 
 export { utcOffsetOf } from './local-time.ts';
+export { hasExited, isFollowing, isGone, isPresent, isReachable, isVotePresent } from './peers.ts';
 export type { ReadOnlyLeader } from './read-only-leader.ts';
 export type { Log, NodeClock, OwnRecords, ReadOnlyNode } from './read-only-node.ts';
 export { orInternalError, refusal } from './refusal.ts';
@@ -94,4 +95,4 @@ export { readTransitionKey, transitionKey } from './reports/transition-key.ts';
 export { backlogOf, isCutOff, stalledAtMs, stallOf, storesNothing } from './stalls.ts';
 export type { QuorumLossAction, TieProblem, TieState, WitnessResponse } from './tie-state.ts';
 export { soonestMs, type TimedPart } from './timed-part.ts';
-export { campaignRank, ELECTION_DETECTIONS, isVotePresent, witnessHasVeto } from './votes.ts';
+export { campaignRank, ELECTION_DETECTIONS, witnessHasVeto } from './votes.ts';

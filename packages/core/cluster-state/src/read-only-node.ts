@@ -53,7 +53,14 @@ export interface ReadOnlyNode extends NodeClock {
   };
   readonly membership: Pick<
     Membership,
-    'peer' | 'stateOf' | 'progressOf' | 'unreached' | 'reachDeficit' | 'steadySinceMs' | 'contactMs'
+    | 'peer'
+    | 'stateOf'
+    | 'progressOf'
+    | 'unreached'
+    | 'reachDeficit'
+    | 'steadySinceMs'
+    | 'contactMs'
+    | 'toleratedUntilMs'
   >;
   readonly lifecycle: { readonly state: string; readonly isShuttingDown: boolean };
   readonly clock: { readings(nowMs: number): ClockReading[] };

@@ -5,23 +5,6 @@ import type { ReadOnlyNode } from './read-only-node.ts';
 export const ELECTION_DETECTIONS = 3;
 
 /**
- * Returns true if a node's vote counts as present. After a partition the membership layer keeps a node on probation for
- * some seconds, although its vote already counts for the leader.
- */
-export function isVotePresent(
-  { options, membership, replica, timing, nowMs }: ReadOnlyNode,
-  name: string,
-): boolean {
-  const state = membership.stateOf(name);
-  if (name === options.name || state === 'alive') return true;
-  const { leader, lastLeaderContactMs } = replica.consensus;
-  if (leader === undefined || state === 'suspected' || state === 'silent' || state === 'left') return false;
-  if (leader === options.name) return replica.consensus.isActiveFollower(name);
-  const receivedMs = name === leader ? lastLeaderContactMs : membership.peer(name)?.lastHeardMs;
-  return receivedMs !== undefined && nowMs - receivedMs < timing.leaseMs;
-}
-
-/**
  * Returns true if a witness would have a veto among these voters. A leaving node then keeps its vote (rule 13). With
  * two nodes and a witness, any two of the three have quorum, so it does not matter which node comes back first.
  */

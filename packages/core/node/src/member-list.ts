@@ -1,3 +1,4 @@
+import { isReachable } from '@holdfast/cluster-state';
 import { NEVER, type TransportPeer } from '@holdfast/ports';
 import type { MemberContact, RosterAsk, RosterNews } from '@holdfast/protocol';
 import { majorityContactMs } from './authority/majority-contact.ts';
@@ -59,9 +60,9 @@ export class MemberList {
 
   /** Returns whether a node is in contact. For an unmonitored one, the log is trusted while there is a majority. */
   seemsAlive(name: string): boolean {
-    const { membership, options, nowMs, timing } = this.#context;
+    const { nowMs, timing } = this.#context;
     if (this.#unmonitored.has(name)) return nowMs - majorityContactMs(this.#context) < timing.detectionMs;
-    return name === options.name || membership.stateOf(name) === 'alive';
+    return isReachable(this.#context, name);
   }
 
   /**

@@ -1,4 +1,4 @@
-import { type MemberRecord, unconfirmedNodes } from '@holdfast/cluster-state';
+import { hasExited, type MemberRecord, unconfirmedNodes } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
 import type { HoldfastError } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
@@ -186,13 +186,11 @@ export class ShutdownController {
 
   /** Returns the nodes that may run resources. One that exits cleanly without being released has stopped its own. */
   #unconfirmed(): string[] {
-    const { replica, membership, options, maintenanceScope } = this.#context;
-    const hasStopped = ({ name, status, incarnation }: MemberRecord) =>
-      name === options.name
-        ? status !== 'left'
-        : status === 'admitted' &&
-          membership.stateOf(name) === 'left' &&
-          membership.peer(name)?.incarnation === incarnation;
+    const { replica, options, maintenanceScope } = this.#context;
+    const hasStopped = (record: MemberRecord) =>
+      record.name === options.name
+        ? record.status !== 'left'
+        : record.status === 'admitted' && hasExited(this.#context, record);
     return unconfirmedNodes(replica, maintenanceScope)
       .filter((each) => !hasStopped(each))
       .map(({ name }) => name);

@@ -1,4 +1,4 @@
-import { stallOf } from '@holdfast/cluster-state';
+import { isReachable, stallOf } from '@holdfast/cluster-state';
 import {
   AVAILABILITY_LEVEL,
   type ChangeOperation,
@@ -67,10 +67,11 @@ function unsupported(id: string | undefined, problem: string): HoldfastError | u
 
 /** Returns the nodes that may have a copy of the present configuration, and would not learn of a change. */
 function absentHosts(context: NodeContext): string[] {
-  const { replica, membership, options } = context;
-  const isReached = (name: string) => name === options.name || membership.stateOf(name) === 'alive';
+  const { replica } = context;
   return [...replica.state.members.values()]
     .filter(({ witness, status }) => !witness && status !== 'new')
-    .filter(({ name, status }) => status !== 'admitted' || !isReached(name) || stallOf(context, name))
+    .filter(
+      ({ name, status }) => status !== 'admitted' || !isReachable(context, name) || stallOf(context, name),
+    )
     .map(({ name }) => name);
 }

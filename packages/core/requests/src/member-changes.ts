@@ -45,7 +45,7 @@ export class MemberChanges {
         null,
       );
     } else if (status === 'admitted') {
-      leadership.admissions.leave(node, incarnation, true);
+      leadership.admissions.departures.leave(node, incarnation, true);
       const answer: RemoveMemberAnswer = { state: 'leaving' };
       respond({ ok: true, value: answer });
     } else if (status === 'lost' || replica.state.mayBeInUse(node)) {

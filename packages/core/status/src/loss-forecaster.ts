@@ -1,4 +1,5 @@
 import {
+  isReachable,
   type ReadOnlyLeader,
   reachesObjectStore,
   storesNothing,
@@ -236,11 +237,8 @@ export class LossForecaster {
   }
 
   #inContact(): string[] {
-    const { replica, membership, options } = this.#context;
-    return [...replica.state.members.values()]
-      .filter(({ name, status }) => {
-        return status === 'admitted' && (name === options.name || membership.stateOf(name) === 'alive');
-      })
+    return [...this.#context.replica.state.members.values()]
+      .filter(({ name, status }) => status === 'admitted' && isReachable(this.#context, name))
       .map(({ name }) => name);
   }
 

@@ -1,9 +1,9 @@
 import type { TimedPart } from '@holdfast/cluster-state';
+import { isPresent } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { Uses } from '../node-context.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
-import { isPresent } from './members/voter-reconciler.ts';
 
 type Context = Uses<
   'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'

@@ -199,7 +199,7 @@ export class Leadership {
   }
 
   leave(from: string, request: LeaveWish): void {
-    this.admissions.leave(from, request.incarnation, request.demote);
+    this.admissions.departures.leave(from, request.incarnation, request.demote);
   }
 
   report(from: string, report: MemberReport): void {

@@ -1,4 +1,4 @@
-import { campaignRank, type TimedPart } from '@holdfast/cluster-state';
+import { campaignRank, isReachable, type TimedPart } from '@holdfast/cluster-state';
 import { findVoter, isMajority } from '@holdfast/consensus';
 import type { Uses } from '../node-context.ts';
 import type { TieDevices } from './tie-devices.ts';
@@ -81,10 +81,7 @@ export class SilentPeers implements TimedPart {
     if (replica.isLeader) return true;
     if (leader !== undefined && membership.stateOf(leader) === 'alive') return false;
     if (findVoter(members.members, self)?.witness !== false || campaignRank(this.#context) > 0) return false;
-    return (
-      voters.length === 2 ||
-      isMajority(voters, (name) => name === self || membership.stateOf(name) === 'alive')
-    );
+    return voters.length === 2 || isMajority(voters, (name) => isReachable(this.#context, name));
   }
 }
 

@@ -1,4 +1,4 @@
-import { stalledAtMs, stallOf } from '@holdfast/cluster-state';
+import { isGone, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import type { SoleVoterNeeds } from '@holdfast/consensus';
 import { breaksTie } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
@@ -26,9 +26,9 @@ export class TieConditions {
   /** Returns true if this node has exactly half the votes and the peer is silent on all links and can be fenced. */
   isTied(joint: JointAuthority): boolean {
     const { leader } = this.#context.replica.consensus;
-    const isGone =
-      this.#isGone(joint.peer) || (this.#requests.first !== undefined && this.isStalled(joint.peer));
-    return leader === undefined && this.#isAttentive() && isGone && this.#mayFence(joint);
+    const isAway =
+      isGone(this.#context, joint.peer) || (this.#requests.first !== undefined && this.isStalled(joint.peer));
+    return leader === undefined && this.#isAttentive() && isAway && this.#mayFence(joint);
   }
 
   /** Returns true if the peer is about to be lost, and this node would then have to wait for its turn to fence it. */
@@ -60,7 +60,7 @@ export class TieConditions {
     const isDue = timers.hasPassed('tie', this.#claimAtMs(other));
     if (replica.consensus.leader !== undefined || !autonomy.mayBreakTie) return false;
     if (!this.#isAttentive() || !hasMarkers(needs, joint)) return false;
-    if (this.#isGone(other) || isDue) return true;
+    if (isGone(this.#context, other) || isDue) return true;
     const sinceMs = this.unseenSinceMs(other);
     return sinceMs !== undefined && timers.hasPassed('tie', sinceMs + timing.startGraceMs);
   }
@@ -110,16 +110,6 @@ export class TieConditions {
    */
   #isAttentive(): boolean {
     return ['good', 'isolated'].includes(this.#context.membership.ownHealth);
-  }
-
-  /** Returns true if the peer is lost, or has exited without logging that it left, so its services may still run. */
-  #isGone(other: string): boolean {
-    const { replica, membership, nowMs, timing } = this.#context;
-    const state = membership.stateOf(other);
-    // Flap damping keeps a peer lost for some time after contact has returned.
-    if (state === 'lost') return nowMs - membership.contactMs(other) >= timing.detectionMs;
-    const isOverdue = state === 'left' && nowMs >= membership.toleratedUntilMs(other);
-    return isOverdue && replica.state.members.get(other)?.status !== 'left';
   }
 
   #mayFence(joint: JointAuthority): boolean {

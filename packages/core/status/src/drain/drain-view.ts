@@ -1,3 +1,4 @@
+import { isReachable } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
 import {
   catchUpProblem,
@@ -19,9 +20,9 @@ export function drainView(
   status: StatusReport,
   node: string,
 ): DrainView {
-  const { replica, membership, options } = context;
+  const { replica } = context;
   const members = [...replica.state.members.values()];
-  const isReached = (name: string) => name === options.name || membership.stateOf(name) === 'alive';
+  const isReached = (name: string) => isReachable(context, name);
   const { voters, present } = afterLeave(
     {
       voters: replica.consensus.members.members.voters,

@@ -1,8 +1,8 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
+import { isPresent } from '@holdfast/cluster-state';
 import type { GraphAction } from '@holdfast/model';
 import type { PolicyAnswer, TransitionSchedule } from '@holdfast/planning';
 import type { Uses } from '../../node-context.ts';
-import { isPresent } from '../members/voter-reconciler.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 
 type Context = Uses<

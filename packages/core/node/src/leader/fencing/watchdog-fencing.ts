@@ -1,4 +1,5 @@
 import type { MemberRecord } from '@holdfast/cluster-state';
+import { isPresent } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
 import type { FenceOrder } from '@holdfast/fencing';
 import type { ConfigurationFacts } from '@holdfast/model';
@@ -8,7 +9,6 @@ import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { Uses } from '../../node-context.ts';
 import { stoppedByWatchdogMs } from '../../permissions/may-release.ts';
 import { WAITS } from '../../waits.ts';
-import { isPresent } from '../members/voter-reconciler.ts';
 
 type Context = Uses<
   | 'options'

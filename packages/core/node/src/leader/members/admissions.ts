@@ -2,15 +2,11 @@ import {
   ALL_OWNERS_LEVEL,
   awaitsReset,
   isLimited,
+  isReachable,
   type MemberRecord,
   type ReportRegistry,
-  stallOf,
-  unconfirmedNodes,
-  witnessHasVeto,
 } from '@holdfast/cluster-state';
-import { findVoter } from '@holdfast/consensus';
 import type { TransitionSchedule } from '@holdfast/planning';
-import { NEVER } from '@holdfast/ports';
 import type { Hello } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
@@ -19,11 +15,11 @@ import { KeyedProposals } from '../../replicated/keyed-proposals.ts';
 import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
 import { WAITS } from '../../waits.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
-import { instancesLeftRunning, type LeftRunningParts } from '../ownership/instances-left-running.ts';
+import type { LeftRunningParts } from '../ownership/instances-left-running.ts';
+import { Departures } from './departures.ts';
 import { Flapping } from './flapping.ts';
 import { NodeLossPolicy } from './node-loss-policy.ts';
-import { lockCommands } from './shutdown-locks.ts';
-import { isPresent, VoterReconciler } from './voter-reconciler.ts';
+import { VoterReconciler } from './voter-reconciler.ts';
 
 /** The leader components that `Admissions` uses. */
 export interface AdmissionParts extends LeftRunningParts {
@@ -32,18 +28,10 @@ export interface AdmissionParts extends LeftRunningParts {
   readonly schedule: TransitionSchedule;
 }
 
-/** A node that may leave, with the instances that go on running there in maintenance. */
-interface Leaver {
-  readonly record: MemberRecord;
-  readonly keeps: readonly string[];
-}
-
-/** How long a stop of the whole cluster waits for fencing. The daemons give up after a minute. */
-const STOP_ALL_FENCING_MS = 45_000;
-
-/** Decides on the leader which nodes are admitted, declared lost or released (rules 6, 11, 13, 17). */
+/** Decides on the leader which nodes are admitted or declared lost (rules 6, 11, 17). */
 export class Admissions {
   readonly losses: NodeLossPolicy;
+  readonly departures: Departures;
   readonly voters: VoterReconciler;
   readonly flapping: Flapping;
   /** The number of `stopAll` entries in flight. An admission that follows one in the log must not undo it. */
@@ -59,7 +47,6 @@ export class Admissions {
   readonly #busy: KeyedProposals<string>;
   /** Peer ids for which an `outdated` log entry is in flight. */
   readonly #marking: KeyedProposals<string>;
-  #stopAllSinceMs = NEVER;
   #hadWatchdogFencing = false;
   /** Per node that has not reported yet, when to request its report. */
   readonly #reportDueMs = new Map<string, number>();
@@ -80,6 +67,7 @@ export class Admissions {
       history: fencing.history,
     });
     this.losses = new NodeLossPolicy(context, leases, this.flapping);
+    this.departures = new Departures(context, { ...this.#parts, fencing, schedule }, this.#busy);
     this.voters = new VoterReconciler(context);
   }
 
@@ -102,20 +90,6 @@ export class Admissions {
     });
   }
 
-  leave(from: string, incarnation: number, demote: boolean): void {
-    const record = this.#context.replica.state.members.get(from);
-    if (record?.incarnation !== incarnation) return;
-    if (record.status === 'left') {
-      this.#sendReleased(from, incarnation);
-      return;
-    }
-    if (record.leaving || this.#busy.has(from)) return;
-    const locks = record.status === 'admitted' ? lockCommands(this.#context, from) : [];
-    this.#commit(from, [{ kind: 'leaving', node: from, incarnation, demote }, ...locks], () => {
-      this.#schedule.invalidateAndRetry(`${from} is leaving the cluster`, 'membership');
-    });
-  }
-
   advance(): void {
     const { state } = this.#context.replica;
     for (const record of [...state.members.values()]) {
@@ -125,10 +99,9 @@ export class Admissions {
       this.#considerHello(record);
       if (record.status === 'admitted') this.#considerLoss(record);
       if (record.status === 'admitted') this.#requestReport(record);
-      if (record.leaving && !state.stopAll && !this.#busy.has(record.name)) this.#considerRelease(record);
+      this.departures.consider(record);
     }
-    if (state.stopAll) this.#considerReleaseOfAll();
-    else this.#stopAllSinceMs = NEVER;
+    this.departures.considerStopOfAll();
     if (this.#hadWatchdogFencing !== (!this.#fencing.enabled && this.#fencing.watchdogs.replacesDevices())) {
       this.#hadWatchdogFencing = !this.#hadWatchdogFencing;
       this.#schedule.invalidateAndRetry('the availability of watchdog fencing changed');
@@ -171,14 +144,14 @@ export class Admissions {
 
   #mustWait(record: MemberRecord, incarnation: number): boolean {
     const { name } = record;
-    const { replica, membership, waits } = this.#context;
+    const { replica, waits } = this.#context;
     const { self } = replica.consensus;
     const fencing = this.#fencing;
     const isResetting = awaitsReset(record) && fencing.watchdogs.isWaitingFor(name);
     // A node that came back during its fencing must show that it was not reset.
     if (isResetting || fencing.isFencing(name) || fencing.mayHaveReset(name, incarnation))
       return waits.lasts(WAITS.fencingFirst, name);
-    const isAlive = name === self || membership.stateOf(name) === 'alive';
+    const isAlive = isReachable(this.#context, name);
     if (waits.lasts(WAITS.flapping, name, this.flapping.admissionAtMs(name, isAlive))) return true;
     if (!isAlive) return waits.lasts(WAITS.unstableLinks, name);
     // A node that is admitted after the entry that releases all others would be left without a leader.
@@ -243,11 +216,7 @@ export class Admissions {
     const { name, incarnation } = record;
     const { nowMs, wallMs, replica, membership, outbox } = this.#context;
     if (name === replica.consensus.self) return;
-    if (this.#hasExitedCleanly(record)) {
-      this.#release([{ record, keeps: [] }]);
-      return;
-    }
-    if (!this.losses.isLost(record)) return;
+    if (this.departures.releaseIfExited(record) || !this.losses.isLost(record)) return;
     this.losses.declared(name);
     const unsafe = this.losses.releasesWithoutConfirmation(record);
     const receivedMs = membership.peer(name)?.lastHeardMs;
@@ -267,15 +236,6 @@ export class Admissions {
     this.#reports.drop(name);
     this.#parts.current.memberGone(name);
     this.#schedule.nodeFailed(cause);
-  }
-
-  /** Returns true if a leaving node has announced its exit, which it does only once nothing is active on it. */
-  #hasExitedCleanly({ name, incarnation, leaving }: MemberRecord): boolean {
-    const { membership, replica } = this.#context;
-    if (!leaving || membership.stateOf(name) !== 'left') return false;
-    return (
-      membership.peer(name)?.incarnation === incarnation && !replica.state.ownershipRecords.mayHold(name)
-    );
   }
 
   /** Commits the next step of fencing by watchdog (rule 11). Returns true if one was due. */
@@ -306,126 +266,6 @@ export class Admissions {
       }
     });
     return true;
-  }
-
-  #considerRelease(record: MemberRecord): void {
-    const keeps = instancesLeftRunning(record, this.#context, this.#parts);
-    if (!keeps) {
-      if (record.status === 'admitted') this.#context.waits.lasts(WAITS.leaving, record.name);
-      return;
-    }
-    const { replica, nowMs, timing } = this.#context;
-    const { name } = record;
-    const { members } = replica.consensus.members;
-    const isSelf = name === replica.consensus.self;
-    const rest = members.voters.filter((voter) => voter.name !== name);
-    const candidates = rest.filter(({ witness }) => !witness);
-    const successor =
-      candidates.find((voter) => isPresent(this.#context, voter.name)) ??
-      candidates.find((voter) => this.#isFollowing(voter.name));
-    if (isSelf && successor) {
-      this.#context.timers.after('release of a node', timing.heartbeatMs);
-      replica.consensus.transferLeadership(successor.name, nowMs);
-      return;
-    }
-    const votes = findVoter(members, name) !== undefined;
-    // Demote the voter first, even if it started to leave in a cluster-wide stop that a later admission cancelled.
-    if (votes && !isSelf && !witnessHasVeto(rest)) {
-      const refused = replica.proposeMembershipChange(
-        { type: 'demote', member: name, details: 'leave' },
-        nowMs,
-      );
-      this.#context.timers.after('release of a node', timing.heartbeatMs);
-      if (refused && refused.reason !== 'no-majority-after') return;
-      if (!refused) return;
-    }
-    if (isSelf && this.#anyoneElsePresent(name)) {
-      this.#context.timers.after('release of a node', timing.heartbeatMs);
-      return;
-    }
-    this.#release([{ record, keeps }]);
-  }
-
-  /**
-   * When the whole cluster stops, every node stays until the services of all have stopped, and one entry releases them
-   * all, the leader included. A node that exited before that entry would be lost to the next leader, and fenced.
-   */
-  #considerReleaseOfAll(): void {
-    if (this.#awaitsFencing() || this.#reports.admitting.size > 0) return;
-    const leavers: Leaver[] = [];
-    for (const record of this.#context.replica.state.members.values()) {
-      if (record.status !== 'admitted') continue;
-      if (!record.leaving || this.#busy.has(record.name)) return;
-      const keeps = instancesLeftRunning(record, this.#context, this.#parts);
-      if (!keeps) return;
-      leavers.push({ record, keeps });
-    }
-    if (leavers.length > 0) this.#release(leavers);
-  }
-
-  /** Returns true if a lost node may still run resources, and its fencing can be expected to succeed in time. */
-  #awaitsFencing(): boolean {
-    const { replica, nowMs, timing, maintenanceScope } = this.#context;
-    this.#stopAllSinceMs = Math.min(this.#stopAllSinceMs, nowMs);
-    if (nowMs >= this.#stopAllSinceMs + STOP_ALL_FENCING_MS || maintenanceScope.coversCluster) return false;
-    const waits = unconfirmedNodes(replica, maintenanceScope).some(
-      ({ name, status, watchdogMs }) =>
-        (status !== 'admitted' && status !== 'left' && watchdogMs !== null) ||
-        (status === 'lost' && this.#fencing.enabled && !this.#fencing.hasFailed(name)),
-    );
-    if (waits) this.#context.timers.after('release of a node', timing.heartbeatMs);
-    return waits;
-  }
-
-  #sendReleased(node: string, incarnation: number): void {
-    const { replica, outbox, maintenanceScope } = this.#context;
-    const unconfirmed = unconfirmedNodes(replica, maintenanceScope).map(({ name }) => name);
-    outbox.send(node, { kind: 'released', incarnation, unconfirmed });
-  }
-
-  #release(leavers: readonly Leaver[]): void {
-    const { replica, outbox } = this.#context;
-    const commands = leavers.map(({ record: { name: node, incarnation }, keeps }) => {
-      return { kind: 'left', node, incarnation, ...(keeps.length > 0 ? { keeps } : {}) } as const;
-    });
-    const ownershipRecords = leavers.flatMap(({ record: { name: node, incarnation }, keeps }) =>
-      keeps.map((instance) => ({ instance, node, incarnation })),
-    );
-    this.#busy.propose(
-      commands.map(({ node }) => node),
-      ownershipRecords.length > 0 ? [{ kind: 'grant', holdings: ownershipRecords }, ...commands] : commands,
-      (outcomes) => {
-        for (const { node, incarnation } of commands) {
-          if (outcomes === null || replica.state.members.get(node)?.status !== 'left') continue;
-          outbox.log('info', 'member-left', `${node} left the cluster`, { node, incarnation });
-          this.#reports.drop(node);
-          // A command may have been sent while the entry was being committed, such as the stop of a fence device.
-          this.#parts.current.memberGone(node);
-          this.#schedule.invalidateAndRetry(`${node} left the cluster`, 'membership');
-          this.#sendReleased(node, incarnation);
-        }
-        this.#context.dirtyFlags.dirty = true;
-      },
-    );
-  }
-
-  /**
-   * Returns true if the leader, which leaves last, must still wait for another node. A witness does not count, as it
-   * runs no resources. A voter that is merely suspected or has just reconnected does count, as it would be left without
-   * a majority.
-   */
-  #anyoneElsePresent(self: string): boolean {
-    return [...this.#context.replica.state.members.values()].some(
-      ({ name, witness }) =>
-        name !== self && !witness && (isPresent(this.#context, name) || this.#isFollowing(name)),
-    );
-  }
-
-  /** Returns true if an admitted node responds to replication, although flap damping may still count it as lost. */
-  #isFollowing(name: string): boolean {
-    const { state, consensus } = this.#context.replica;
-    const isAdmitted = state.members.get(name)?.status === 'admitted';
-    return isAdmitted && consensus.isActiveFollower(name) && !stallOf(this.#context, name);
   }
 
   #commit(name: string, commands: readonly ReplicatedCommand[], done: () => void): void {

@@ -1,4 +1,4 @@
-import { type MemberRecord, stallOf, witnessHasVeto } from '@holdfast/cluster-state';
+import { isPresent, type MemberRecord, witnessHasVeto } from '@holdfast/cluster-state';
 import { findVoter, isMajority, type Voter } from '@holdfast/consensus';
 import type { Uses } from '../../node-context.ts';
 
@@ -6,12 +6,6 @@ type Context = Uses<'options' | 'timing' | 'timers' | 'replica' | 'membership' |
 
 /** Timeout for removing the previous identity of a node name, in milliseconds. */
 const REPLACE_MS = 10_000;
-
-/** Returns true if a node is admitted, reachable and stores the log. Only then can it lead or make a majority. */
-export function isPresent(context: Context, name: string): boolean {
-  const isAdmitted = context.replica.state.members.get(name)?.status === 'admitted';
-  return isAdmitted && context.membership.stateOf(name) === 'alive' && !stallOf(context, name);
-}
 
 /** Returns the voters that remain after a node's vote, and all others that an operator has taken, are gone. */
 function remainingVoters({ replica }: Context, without: string): Voter[] {

@@ -1,6 +1,7 @@
+import { isReachable } from '@holdfast/cluster-state';
 import type { Uses } from '../../node-context.ts';
 
-type Parts = Uses<'replica' | 'membership' | 'timers' | 'timing'>;
+type Parts = Uses<'options' | 'replica' | 'membership' | 'timers' | 'timing'>;
 
 /**
  * Commits an entry once no node can start a service that has lost `guarantee=availability` (rule 30). Until then, the
@@ -19,7 +20,7 @@ export class WithdrawalAcks {
   }
 
   advance(): void {
-    const { replica, membership, timers, timing } = this.#parts;
+    const { replica, timers, timing } = this.#parts;
     const { state, consensus } = replica;
     if (!state.withdrawn) return;
     const { index } = state.withdrawn;
@@ -44,7 +45,7 @@ export class WithdrawalAcks {
     if (lacking.length === 0) {
       this.#marker = { change: index, index: undefined };
       replica.propose([{ kind: 'withdrawalStored', index }]);
-    } else if (lacking.every(({ name }) => name === consensus.self || membership.stateOf(name) === 'alive'))
+    } else if (lacking.every(({ name }) => isReachable(this.#parts, name)))
       timers.after('stored change', timing.detectionMs);
   }
 }
