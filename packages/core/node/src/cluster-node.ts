@@ -12,10 +12,11 @@ import {
 import { OfflineBoot } from './incarnations/offline-boot.ts';
 import { OUTDATED_KEY, outdatedError } from './incarnations/rollback-detector.ts';
 import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from './io.ts';
+import type { RunningNodeInit } from './node-services.ts';
 import { Outbox } from './outbox.ts';
 import { readConsensus } from './replicated/stored-consensus.ts';
 import type { RequestHandlers } from './request-handlers.ts';
-import { RunningNode, type RunningNodeInit } from './running-node.ts';
+import { RunningNode } from './running-node.ts';
 
 const INCARNATION_KEY = 'incarnation';
 /** How long a boot waits for the disk to accept the incarnation before it continues offline. Milliseconds. */

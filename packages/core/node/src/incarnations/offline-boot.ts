@@ -1,7 +1,8 @@
 import { refusal } from '@holdfast/cluster-state';
 import type { NodeInput, NodeOutput } from '../io.ts';
+import type { RunningNodeInit } from '../node-services.ts';
 import { Outbox } from '../outbox.ts';
-import { RunningNode, type RunningNodeInit } from '../running-node.ts';
+import { RunningNode } from '../running-node.ts';
 
 /**
  * Stands in for an incarnation that is not on disk. The instances of its predecessor may still run, and rule 15 applies
