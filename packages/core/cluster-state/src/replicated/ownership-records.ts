@@ -1,4 +1,5 @@
 import { bundleOfPart, type Definition, ownershipSubject } from '@holdfast/model';
+import { assert } from '@holdfast/ports';
 import type { Holder, OwnershipRecord } from '@holdfast/protocol/log';
 
 /** The ownership records: the node incarnations that may be running each instance and promoted role (S2). */
@@ -58,7 +59,8 @@ export class OwnershipRecords {
   /** Adds an ownership record. `index` is the log index of the grant. */
   add(index: number, { instance, node, incarnation, arriving, from }: OwnershipRecord): void {
     const holders = this.holders.get(instance) ?? [];
-    const known = holders.find((each) => each.node === node && each.incarnation === incarnation);
+    const [known, twin] = holders.filter((each) => each.node === node && each.incarnation === incarnation);
+    assert(twin === undefined, 'an incarnation must own an instance only once', { instance, node });
     if (known && !from && (known.arriving || !arriving)) return;
     const holder: Holder = {
       node,

@@ -1,5 +1,6 @@
 import type { ReplicatedState } from '@holdfast/cluster-state';
 import { type Consensus, findVoter } from '@holdfast/consensus';
+import { assert } from '@holdfast/ports';
 
 // The first condition of rule 9. `commitSoleVoter` in `consensus` asserts it again, with the fencing confirmation and
 // the witness objects of rule 19.
@@ -31,6 +32,7 @@ export function nextJointAuthority(
   if (record?.status !== 'admitted') return known;
   const { index: membersIndex } = members;
   const { incarnation: peerIncarnation } = record;
+  assert(membersIndex >= (known?.membersIndex ?? 0), 'a committed voter list must not go back (rule 4)');
   const isSame =
     known?.membersIndex === membersIndex &&
     known.peerIncarnation === peerIncarnation &&

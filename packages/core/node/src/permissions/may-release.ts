@@ -1,5 +1,6 @@
 import type { ReplicatedState, ReportedState } from '@holdfast/cluster-state';
 import { type ConfigurationFacts, ownershipSubject } from '@holdfast/model';
+import { assert, NEVER } from '@holdfast/ports';
 import { detectionTimeouts, leaseOf, type Timing } from '../timing.ts';
 
 // An ownership record is released by a fence device's or an operator's confirmation, or in one of these three ways.
@@ -35,6 +36,8 @@ export function stoppedByWatchdogMs(
   timing: Timing,
   { sinceMs, acknowledgedMs }: { readonly sinceMs: number; readonly acknowledgedMs?: number },
 ): number {
+  const beganMs = acknowledgedMs ?? sinceMs;
+  assert(beganMs > -NEVER, 'a watchdog counts only from a known time (rule 11)', { name });
   return (acknowledgedMs ?? sinceMs + leaseOf(state, name, timing)) + 2 * watchdogMs;
 }
 
@@ -57,6 +60,7 @@ export function stoppedWithoutFencingMs(
   timing: Timing,
   { sinceMs, isEarly, newestGrantMs }: Term,
 ): number {
+  assert(Number.isFinite(sinceMs), 'a leader must know when its term began (rule 17)', { name });
   const allowanceMs = (facts.value('no-quorum-delay') ?? 0) + facts.value('unsafe-stop-allowance');
   // No node votes for a new leader until 0.9 detection timeouts after the contact that the old leases are based on.
   // Subtracting only 0.7 leaves room for 10% drift of the voter's clock and of the lease holder's.

@@ -13,7 +13,9 @@ import {
   type GraphAction,
   ownershipSubject,
   promotedOwnership,
+  STARTING,
 } from '@holdfast/model';
+import { assert } from '@holdfast/ports';
 import type { OwnershipRecord } from '@holdfast/protocol/log';
 
 /** One incarnation of a node. */
@@ -46,6 +48,7 @@ export function whyNotGranted(
   action: GraphAction,
 ): string | null {
   const { operation, attributes } = action;
+  assert(STARTING.has(operation), 'only an operation that starts needs a grant', { operation });
   const instance = requiredOwnership(action);
   if (instance === undefined) return null;
   // An older leader starts some clone instances without a grant, so only a grant to another node rules one out.

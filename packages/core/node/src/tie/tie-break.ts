@@ -8,7 +8,7 @@ import {
   type Requester,
 } from '@holdfast/fencing';
 import type { Runner } from '@holdfast/operations';
-import { NEVER } from '@holdfast/ports';
+import { assert, NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
 import { RETRY_MS } from '../authority/witness-objects.ts';
 import type { PeerFinding } from '../io.ts';
@@ -249,7 +249,9 @@ export class TieBreak {
     const needs = this.#context.replica.consensus.soleVoterNeeds;
     const joint = this.#joint;
     const mayFence = needs === undefined || needs.objects.length === 0 || this.#claimFromLostPeer(needs);
-    if (mayFence && joint && this.#conditions.isTied(joint)) this.#fence(joint);
+    // An order that is winding down may concern an earlier peer.
+    const isSamePeer = !isFencing(this.#tie) || this.#tie.peer === joint?.peer;
+    if (mayFence && isSamePeer && joint && this.#conditions.isTied(joint)) this.#fence(joint);
     else this.#windDown();
   }
 
@@ -319,6 +321,7 @@ export class TieBreak {
 
   #winByWitnessObject({ other, objects }: SoleVoterNeeds): void {
     const { replica, incarnation, nowMs, outbox, wonObjects } = this.#context;
+    assert(this.#conditions.ownsObjects(), 'a node must own every witness object that it claims (rule 19)');
     const claims = objects.map(({ name }) => name);
     const answer = replica.consensus.commitSoleVoter({ incarnation, claims }, nowMs);
     if (!answer.ok) return;
@@ -378,6 +381,11 @@ export class TieBreak {
       evidence.takeReturn() || tie.state !== 'awaitingTurn' ? this.#chooseTurn(order) : tie.turnAtMs;
     const wait = { name: 'turn', awaited: 'the turn to fence NODE', reason: order.delayReason };
     if (!isDown && (waits.lasts(wait, target, turnAtMs) || evidence.isUnknownSince(turnAtMs))) return;
+    assert(
+      this.#conditions.wouldContinue(joint),
+      'only a node that could continue alone may fence in a tie (rule 9)',
+    );
+    assert(this.#conditions.ownsObjects(), 'a node must win the witness objects before it fences (rule 19)');
     evidence.reset();
     this.#service.queue.backOff.maxAttempts = NEVER;
     if (this.#service.order({ ...order, delayMs: 0 }, this.#requester)) this.#send({ kind: 'ordered' });
@@ -502,9 +510,13 @@ export class TieBreak {
 
   /** Makes this node the sole voter. Returns the reason if the consensus layer refuses. */
   #becomeSoleVoter(
-    { membersIndex, peerIncarnation }: JointAuthority,
+    { peer, membersIndex, peerIncarnation }: JointAuthority,
     confirmation: Confirmation,
   ): string | undefined {
+    const isOfPeer = confirmation.target === peer && confirmation.targetIncarnation >= peerIncarnation;
+    assert(isOfPeer, 'a tie must be decided by the fencing of the incarnation that took part (rule 9)', {
+      peer,
+    });
     const { replica, incarnation, wallMs, nowMs, witnessObjects, wonObjects } = this.#context;
     const authority = { incarnation, membersIndex, peerIncarnation };
     const objects = replica.consensus.soleVoterNeeds?.objects ?? [];

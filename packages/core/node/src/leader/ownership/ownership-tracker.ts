@@ -12,6 +12,7 @@ import {
   withAgentOf,
 } from '@holdfast/cluster-state';
 import { type GraphAction, ownershipSubject, type ResourceHistory } from '@holdfast/model';
+import { assert } from '@holdfast/ports';
 import type { OwnershipRecord, ReplicatedCommand } from '@holdfast/protocol/log';
 import type { Uses } from '../../node-context.ts';
 import { assessReportedStop } from '../../permissions/may-release.ts';
@@ -278,6 +279,12 @@ export class OwnershipTracker {
   }
 
   #propose({ stopped, moved, arrived }: Findings, { name, incarnation }: MemberRecord): void {
+    const isOwn = (each: OwnershipRecord) => each.node === name && each.incarnation <= incarnation;
+    assert(
+      [stopped, moved, arrived].flat().every(isOwn),
+      'a report proves nothing about another node (rule 28)',
+      { name },
+    );
     const commands: ReplicatedCommand[] = [];
     if (moved.length > 0) {
       // The newer incarnation found the same instance running, so ownership passes to it.
@@ -291,6 +298,11 @@ export class OwnershipTracker {
     if (stopped.length > 0) commands.push({ kind: 'release', holdings: stopped, evidence: 'stopped' });
     if (commands.length === 0) return;
     const keys = [...stopped, ...moved, ...arrived].map(ownershipRecordName);
+    assert(
+      !keys.some((key) => this.#releasing.has(key)),
+      'a record must have one release in flight at most',
+      { keys },
+    );
     for (const key of keys) this.#releasing.set(key, false);
     for (const each of stopped) this.#releasing.set(ownershipRecordName(each), true);
     this.#context.replica.propose(commands, (outcomes) => {
