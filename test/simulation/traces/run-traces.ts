@@ -64,11 +64,14 @@ console.log(
     `${unpaired.length} are in only one commit. ${unreached.length} changed lines were not reached.`,
 );
 
-const isProven = compared.units > 0 && differing.length + unpaired.length + unreached.length === 0;
-console.log(isProven ? 'The refactoring is proven.' : 'The refactoring is not proven.');
-process.exitCode = isProven ? 0 : 1;
+const isEqual = compared.units > 0 && differing.length + unpaired.length + unreached.length === 0;
+const isWhole = values.only.length === 0 && seeds >= DEFAULT_SEEDS;
+if (!isWhole) console.log('Only a part of the workload ran.');
+if (git(['diff', '--name-only', oldCommit, newTree, '--', 'packages/shared/*/src/*']) !== '')
+  console.log('The changes in packages/shared are outside the proof.');
+console.log(`The refactoring of packages/core is ${isEqual && isWhole ? 'proven' : 'not proven'}.`);
+process.exitCode = isEqual && isWhole ? 0 : 1;
 const startedAt = new Date().toISOString();
 const proof = { commit: newCommit, isModified: false, startedAt, provenEqualTo: oldCommit };
-const isWhole = values.only.length === 0 && seeds >= DEFAULT_SEEDS;
-if (isProven && isWhole && newTree === idOf(newCommit, 'tree'))
+if (isEqual && isWhole && newTree === idOf(newCommit, 'tree'))
   appendFileSync(LOG, `${JSON.stringify(proof)}\n`);

@@ -26,8 +26,10 @@ test('a removed branch must have run before', () => {
   expect(unreached('-2 +1,0', side('a();', 'if (b) «c();»'), side('a();'))).toEqual(['removed 2']);
 });
 
-test('a line that has only moved is no change', () => {
-  expect(unreached('-1,2 +1,2', side('if (b) «c();»', 'a();'), side('a();', '  if (b) «c();»'))).toEqual([]);
+test('a line that has only moved is no change, unless it follows other code', () => {
+  const before = side('if (b)', '«c();»', 'a();');
+  expect(unreached('-1,3 +1,3', before, side('a();', 'if (b)', '  «c();»'))).toEqual([]);
+  expect(unreached('-1,3 +1,3', before, side('a();', 'if (d)', '«c();»'))).toEqual(['removed 2', 'added 3']);
 });
 
 test('types, comments and brackets need not run', () => {

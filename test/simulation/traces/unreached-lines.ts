@@ -13,11 +13,13 @@ export interface UnreachedLine {
   readonly path: string;
   readonly line: number;
   readonly text: string;
+  /** The line of code before it. */
+  readonly follows: string;
 }
 
 /**
  * Returns the changed lines with code that has not run. A removed line must have run in the old tree: otherwise the
- * removal of a branch would pass. A line that is removed in one place and added in another has only moved.
+ * removal of a branch would pass. A line that is removed and added after the same line has only moved.
  *
  * @param diff the output of `git diff --unified=0`
  */
@@ -25,8 +27,8 @@ export function unreachedLines(diff: string, before: Side, after: Side): Unreach
   const { removed, added } = changedLines(diff);
   const gone = [...removed].flatMap(([path, lines]) => unreachedOf('removed', before, path, lines));
   const come = [...added].flatMap(([path, lines]) => unreachedOf('added', after, path, lines));
-  const fresh = come.filter(({ text }) => {
-    const origin = gone.findIndex((each) => each.text === text);
+  const fresh = come.filter(({ text, follows }) => {
+    const origin = gone.findIndex((each) => each.text === text && each.follows === follows);
     if (origin >= 0) gone.splice(origin, 1);
     return origin < 0;
   });
@@ -61,6 +63,20 @@ function unreachedOf(
     for (let at = start; at < end && at < rest.length; at++) if (rest[at] !== '\n') rest[at] = ' ';
   const [lines, unreached] = [text.split('\n'), rest.join('').split('\n')];
   return wanted
-    .map((line) => ({ change, path, line, text: lines[line - 1]?.trim() ?? '' }))
-    .filter(({ line, text }) => /\w/.test(unreached[line - 1] ?? '') && !/^(\/\/|\/?\*)/.test(text));
+    .map((line) => ({
+      change,
+      path,
+      line,
+      text: lines[line - 1]?.trim() ?? '',
+      follows:
+        lines
+          .slice(0, line - 1)
+          .findLast(isCode)
+          ?.trim() ?? '',
+    }))
+    .filter(({ line, text }) => /\w/.test(unreached[line - 1] ?? '') && isCode(text));
+}
+
+function isCode(line: string): boolean {
+  return /^\s*[^\s/*]/.test(line);
 }

@@ -30,6 +30,7 @@ import {
   NO_TIE,
   nextTie,
   type Proof,
+  TIE_CHART,
   type Tie,
   type TieEvent,
   usesDevices,
@@ -167,7 +168,7 @@ export class TieBreak {
       refuse(refusal('FENCING_FAILED', { node, problem: 'no enabled fence device can switch it off' }));
     else {
       this.#requests.add(requestId, request);
-      if (['awaitingTurn', 'checking'].includes(this.#tie.state)) this.#send({ kind: 'waitVoid' });
+      if ('requested' in TIE_CHART.states[this.#tie.state].on) this.#send({ kind: 'requested' });
       this.#service.cancelCheck(node);
       this.#service.queue.backOff.forget(node);
     }
@@ -215,7 +216,7 @@ export class TieBreak {
     const { yieldsInTie } = this.#context.autonomy;
     if (this.#yields === yieldsInTie) return;
     this.#yields = yieldsInTie;
-    if (this.#tie.state === 'awaitingTurn') this.#send({ kind: 'waitVoid' });
+    if (this.#tie.state === 'awaitingTurn') this.#send({ kind: 'turnVoid' });
     this.#abandonClaim();
   }
 
@@ -371,7 +372,7 @@ export class TieBreak {
     const { membership, waits } = this.#context;
     const { peer: target } = joint;
     const evidence = this.#evidence;
-    const notBeforeMs = this.#tie.state === 'tied' && !this.#requests.first ? this.#tie.notBeforeMs : 0;
+    const notBeforeMs = this.#tie.state === 'tied' ? this.#tie.notBeforeMs : 0;
     if (waits.lasts(WAITS.lateExecution, target, notBeforeMs)) return;
     const isDown = evidence.isPeerDown || membership.peer(target)?.isReportedDown === true;
     if (evidence.isProbing && !isDown) return;

@@ -7,19 +7,20 @@ import type { ReplicatedCommand } from '@holdfast/protocol/log';
  * The states of a tie between two voters, and every transition between them. An event that a state does not list is an
  * error. `TieBreak` observes the events.
  *
- * Only `awaitingTurn` leads to an order, and only `fencing` retries one. Once the tie has ended, the order is in
- * `windingDown`, from which no event starts an agent unless the peer is lost again.
+ * Only `awaitingTurn` leads to an order, and only `fencing` retries one. Once the tie has ended, or this node may not
+ * decide it any more, the order is in `windingDown`. It is then retried only if the peer is lost again.
  */
 export const TIE_CHART = {
   initial: 'idle',
   states: {
     /** This node breaks no tie: there is none, or it may not decide it. */
-    idle: { on: { claimBegun: 'claiming', peerLost: 'tied', decided: 'won' } },
+    idle: { on: { requested: 'idle', claimBegun: 'claiming', peerLost: 'tied', decided: 'won' } },
     /** It waits for its turn to create the witness objects, and then for the object store (rule 19). */
     claiming: {
       on: {
         storeResponded: 'claiming',
         wonBesideStall: 'takingOver',
+        // It owns the objects, but one of the voter lists has none.
         peerLost: 'tied',
         decided: 'won',
         calledOff: 'idle',
@@ -28,12 +29,13 @@ export const TIE_CHART = {
     /** It owns the witness objects beside a stalled peer, and ignores Raft until the leader's lease has ended. */
     takingOver: { on: { objectsLost: 'claiming', decided: 'won' } },
     /** It must fence its peer (rule 9). Its turn depends on a first probe, and on an earlier order having expired. */
-    tied: { on: { turnChosen: 'awaitingTurn', decided: 'won', calledOff: 'idle' } },
+    tied: { on: { requested: 'tied', turnChosen: 'awaitingTurn', decided: 'won', calledOff: 'idle' } },
     /** It waits for its turn, or for evidence that the peer is down (rule 14). */
     awaitingTurn: {
       on: {
         turnChosen: 'awaitingTurn',
-        waitVoid: 'tied',
+        turnVoid: 'tied',
+        requested: 'tied',
         ordered: 'fencing',
         decided: 'won',
         calledOff: 'idle',
@@ -41,14 +43,17 @@ export const TIE_CHART = {
     },
     /** Its order is in flight, and goes on to the next agent after a failure. */
     fencing: { on: { orderEnded: 'answered', tieEnded: 'windingDown', decided: 'won' } },
-    /** The tie has ended, but a running agent cannot be recalled from its device. No other agent is started. */
+    /**
+     * The tie has ended, but a running agent cannot be recalled from its device. If it fails, the order ends. If it
+     * succeeds, its level is completed, because only a whole level proves anything and gets its power back.
+     */
     windingDown: {
       on: { orderEnded: 'answered', lostAgain: 'fencing', orderCancelled: 'idle', decided: 'won' },
     },
-    /** The order has an outcome, which the next round judges. */
+    /** The order has an outcome, which the next round judges. A success may still not let this node continue. */
     answered: { on: { failed: 'checking', provedNothing: 'tied', decided: 'won', calledOff: 'idle' } },
     /** The order has failed. It is repeated once a device responds, and the peer has had time to return. */
-    checking: { on: { checked: 'tied', waitVoid: 'tied', decided: 'won', calledOff: 'idle' } },
+    checking: { on: { checked: 'tied', requested: 'tied', decided: 'won', calledOff: 'idle' } },
     /** It is the only voter, and waits for its authority as the leader. */
     won: { on: { recorded: 'won', claimBegun: 'claiming', resumed: 'idle' } },
   },
@@ -100,7 +105,7 @@ export type TieEvent =
   | { readonly kind: 'orderEnded'; readonly outcome: FenceOutcome; readonly wallMs: number }
   | { readonly kind: 'orderCancelled'; readonly nowMs: number }
   | { readonly kind: 'decided'; readonly victory: Victory }
-  | { readonly kind: 'wonBesideStall' | 'objectsLost' | 'waitVoid' | 'ordered' | 'tieEnded' }
+  | { readonly kind: 'wonBesideStall' | 'objectsLost' | 'turnVoid' | 'requested' | 'ordered' | 'tieEnded' }
   | {
       readonly kind:
         | 'failed'
@@ -143,10 +148,13 @@ function apply(tie: Tie, event: TieEvent): Tie {
       return { ...claim, state: 'claiming' };
     case 'peerLost':
       return { state: 'tied', peer: event.peer, problem, notBeforeMs };
-    case 'waitVoid':
+    case 'turnVoid':
     case 'provedNothing':
     case 'checked':
       return { state: 'tied', peer, problem, notBeforeMs };
+    case 'requested':
+      // An operator does not wait for a turn, a check or an earlier order.
+      return isFencing(tie) ? { state: 'tied', peer, problem, notBeforeMs: 0 } : NO_TIE;
     case 'turnChosen':
       return { state: 'awaitingTurn', peer, problem, turnAtMs: event.turnAtMs };
     case 'ordered':

@@ -10,9 +10,9 @@ const EVENTS: readonly TieEvent[] = [
   { kind: 'orderEnded', outcome: { ok: false, reason: 'no route' } as FenceOutcome, wallMs: 0 },
   { kind: 'orderCancelled', nowMs: 0 },
   { kind: 'decided', victory: { by: 'operator' } },
-  ...(['wonBesideStall', 'objectsLost', 'waitVoid', 'ordered', 'tieEnded', 'lostAgain'] as const).map(
-    (kind) => ({ kind }),
-  ),
+  ...(
+    ['wonBesideStall', 'objectsLost', 'turnVoid', 'requested', 'ordered', 'tieEnded', 'lostAgain'] as const
+  ).map((kind) => ({ kind })),
   ...(['failed', 'provedNothing', 'checked', 'calledOff', 'recorded', 'resumed'] as const).map((kind) => ({
     kind,
   })),
