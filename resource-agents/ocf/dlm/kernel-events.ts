@@ -1,12 +1,13 @@
 import { constants, openSync, readSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { promisify } from 'node:util';
+import { RawSocket } from '@holdfast/executor/host';
 import type { PosixLockOutcome, PosixLockRequest } from '@holdfast/protocol';
 import { decodeRequest, encodeReply, RECORD_BYTES } from './plock-record.ts';
 
 // Constants of linux/netlink.h, sys/socket.h, sys/file.h and poll.h.
 const AF_NETLINK = 16;
-const SOCK_DGRAM_NONBLOCK_CLOEXEC = 0x2 | 0x800 | 0x80000;
+const SOCK_DGRAM = 2;
 const NETLINK_KOBJECT_UEVENT = 15;
 const KERNEL_EVENTS_GROUP = 1;
 const SOL_SOCKET = 1;
@@ -90,29 +91,13 @@ export class KernelEvents {
 }
 
 function openUeventSocket(): number {
-  const call = (declaration: string, ...values: readonly Argument[]) => {
-    const result = libc.func(declaration)(...values);
-    if (result < 0)
-      throw new Error(`cannot listen for uevents: ${declaration} failed with errno ${koffi.errno()}`);
-    return result;
-  };
-  const socket = call(
-    'int socket(int, int, int)',
-    AF_NETLINK,
-    SOCK_DGRAM_NONBLOCK_CLOEXEC,
-    NETLINK_KOBJECT_UEVENT,
-  );
-  const size = new Int32Array([RECEIVE_BUFFER_BYTES]);
-  call(
-    'int setsockopt(int, int, int, void *, int)',
-    socket,
-    SOL_SOCKET,
-    SO_RCVBUFFORCE,
-    size,
-    size.byteLength,
-  );
-  // A struct sockaddr_nl: the family, a port that the kernel chooses, and the multicast groups.
-  const address = new Int32Array([AF_NETLINK, 0, KERNEL_EVENTS_GROUP]);
-  call('int bind(int, void *, int)', socket, address, address.byteLength);
-  return socket;
+  try {
+    const socket = new RawSocket(AF_NETLINK, SOCK_DGRAM, NETLINK_KOBJECT_UEVENT);
+    socket.setOption(SOL_SOCKET, SO_RCVBUFFORCE, Buffer.from(Int32Array.of(RECEIVE_BUFFER_BYTES).buffer));
+    // A struct sockaddr_nl: the family, a port that the kernel chooses, and the multicast groups.
+    socket.bind(Buffer.from(Int32Array.of(AF_NETLINK, 0, KERNEL_EVENTS_GROUP).buffer));
+    return socket.descriptor;
+  } catch (error) {
+    throw new Error(`cannot listen for uevents: ${(error as Error).message}`);
+  }
 }

@@ -3,6 +3,7 @@ import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { pathExists } from '@holdfast/agent-sdk';
 import type { KernelAction } from '@holdfast/dlm';
+import { addressBytes } from '@holdfast/model';
 
 // The kernel's interface is in fs/dlm/config.c (configfs) and fs/dlm/lockspace.c (sysfs).
 export const CONFIGFS = '/sys/kernel/config';
@@ -99,16 +100,11 @@ export function socketAddress(address: string): Buffer {
   const bytes = Buffer.alloc(SOCKADDR_STORAGE_BYTES);
   if (isIPv4(address)) {
     bytes.writeUInt16LE(AF_INET);
-    bytes.set(address.split('.').map(Number), 4);
+    bytes.set(addressBytes(address), 4);
     return bytes;
   }
-  // The URL parser rewrites every form of an IPv6 address as hexadecimal groups.
-  const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
-  const [head = [], tail = []] = halves.map((half) => half.split(':').filter(Boolean));
-  const groups = [...head, ...Array<string>(8 - head.length - tail.length).fill('0'), ...tail];
   bytes.writeUInt16LE(AF_INET6);
-  for (const [index, group] of groups.entries())
-    bytes.writeUInt16BE(Number.parseInt(group, 16), 8 + 2 * index);
+  bytes.set(addressBytes(address), 8);
   return bytes;
 }
 

@@ -1,6 +1,6 @@
-import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { ArgumentError, NotConfiguredError, NotInstalledError } from '@holdfast/agent-sdk';
+import { isExecutable } from '@holdfast/executor/host';
 import { isTrue } from '@holdfast/model';
 import { NOT_FOUND } from './initiation-record.ts';
 import { type Context, NO_KEYFILE, resourceId } from './parameters.ts';
@@ -88,17 +88,11 @@ export async function validateConfigFile(context: Context): Promise<void> {
 /** Returns the path of `mongod`. @throws NotInstalledError */
 export function mongodPath({ parameters: { bindir }, environment }: Context): string {
   const directories = bindir === undefined ? (environment.PATH ?? '').split(':') : [bindir];
-  const found = directories.map((directory) => join(directory, 'mongod')).find(isExecutable);
+  const found = directories
+    .map((directory) => join(directory, 'mongod'))
+    .filter(isAbsolute)
+    .find(isExecutable);
   if (found === undefined)
     throw new NotInstalledError(`cannot find mongod in ${bindir ?? 'PATH: set bindir'}`);
   return found;
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return isAbsolute(path);
-  } catch {
-    return false;
-  }
 }

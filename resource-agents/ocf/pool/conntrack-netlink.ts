@@ -1,12 +1,12 @@
 import { closeSync, read, writeSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { promisify } from 'node:util';
+import { RawSocket, SocketError } from '@holdfast/executor/host';
 
 // Constants of linux/netlink.h and linux/netfilter/nfnetlink_conntrack.h. Headers are in the host's byte order, which is
 // little-endian on every supported platform, and ports are in network byte order.
 const AF_NETLINK = 16;
-const SOCK_RAW_NONBLOCK_CLOEXEC = 0x3 | 0x800 | 0x80000;
+const SOCK_RAW = 3;
 const NETLINK_NETFILTER = 12;
 const FAMILY = { 4: 2, 6: 10 } as const;
 const MESSAGE = { error: 2, done: 3, get: 0x101, delete: 0x102 } as const;
@@ -87,14 +87,11 @@ async function sendAll(socket: number, requests: readonly Buffer[]): Promise<voi
 
 /** Node cannot create a netlink socket, but can read and write one. The kernel answers at once, so it never blocks. */
 function openSocket(): number {
-  const koffi = createRequire(import.meta.url)('koffi') as {
-    load(path: null): { func(declaration: string): (...values: readonly number[]) => number };
-    errno(): number;
-  };
-  const open = koffi.load(null).func('int socket(int, int, int)');
-  const socket = open(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, NETLINK_NETFILTER);
-  if (socket < 0) throw failure(koffi.errno());
-  return socket;
+  try {
+    return new RawSocket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER).descriptor;
+  } catch (error) {
+    throw error instanceof SocketError ? failure(error.errno) : error;
+  }
 }
 
 function request(type: number, flags: number, version: 4 | 6, attributes: readonly Buffer[]): Buffer {

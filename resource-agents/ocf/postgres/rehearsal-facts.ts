@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { isExecutable } from '@holdfast/executor/host';
 import { freeBytes } from '../../shared/database/disk-space.ts';
 import {
   directoryFacts,
@@ -9,7 +10,7 @@ import {
   rebuildProblem,
   recentFacts,
 } from '../../shared/database/rehearsal.ts';
-import { isExecutable, lastLine, programDirectory } from '../../shared/database/server-programs.ts';
+import { lastLine, programDirectory } from '../../shared/database/server-programs.ts';
 import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import { type ClusterView, connectionTo } from './cluster-view.ts';
 import { isMountPoint, pgdataFullReason } from './data-files.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Agent, EXIT_CODE, executeAction, type Parameters, runAgent } from '@holdfast/agent-sdk';
+import { loadSocketCalls } from '@holdfast/executor/host';
 import { HOST_ACTION, PRESTART_ACTION } from '@holdfast/model';
 import { REPEAT_ARGUMENT } from './announcer.ts';
-import { loadSocketCalls } from './raw-socket.ts';
 
 /**
  * The main function of an agent for addresses.

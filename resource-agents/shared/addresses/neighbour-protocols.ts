@@ -1,6 +1,16 @@
 import { readFileSync } from 'node:fs';
-import { addressBytes, type NetworkInterface } from '../network/network.ts';
-import { type FilterInstruction, RawSocket } from './raw-socket.ts';
+import { constants } from 'node:os';
+import { AgentError, PermissionError } from '@holdfast/agent-sdk';
+import {
+  arpDestination,
+  arpRequest,
+  arpSender,
+  type FilterInstruction,
+  RawSocket,
+  SocketError,
+} from '@holdfast/executor/host';
+import { addressBytes } from '@holdfast/model';
+import type { NetworkInterface } from '../network/network.ts';
 
 /** ARP or neighbour discovery on one interface. */
 export interface NeighbourProtocol {
@@ -25,8 +35,6 @@ export interface Answer {
 // Constants of Linux. Its structures are in the host's byte order, which is little-endian on every supported platform.
 const AF = { inet6: 10, packet: 17 } as const;
 const SOCK = { datagram: 2, raw: 3 } as const;
-const ETHERTYPE = { ipv4: 0x800, arp: 0x806 } as const;
-const ARP = { ethernet: 1, infiniband: 32, request: 1, headerBytes: 8 } as const;
 const IPV6 = { level: 41, multicastHops: 18, multicastLoop: 19 } as const;
 const ICMPV6 = { protocol: 58, solicitation: 135, advertisement: 136, headerBytes: 24 } as const;
 const FLAG = { router: 0x80, override: 0x20 } as const;
@@ -61,45 +69,38 @@ export async function withProtocol<T>(
   { isIpv6, on }: { readonly isIpv6: boolean; readonly on: NetworkInterface },
   use: (protocol: NeighbourProtocol) => T | Promise<T>,
 ): Promise<T> {
-  const socket = isIpv6
-    ? new RawSocket(AF.inet6, SOCK.raw, ICMPV6.protocol)
-    : new RawSocket(AF.packet, SOCK.datagram, 0);
+  let socket: RawSocket | undefined;
   try {
+    socket = isIpv6
+      ? new RawSocket(AF.inet6, SOCK.raw, ICMPV6.protocol)
+      : new RawSocket(AF.packet, SOCK.datagram, 0);
     return await use(isIpv6 ? neighbourDiscovery(socket, on) : arp(socket, on));
+  } catch (error) {
+    if (!(error instanceof SocketError)) throw error;
+    throw error.call === 'socket' && error.errno === constants.errno.EPERM
+      ? new PermissionError('ARP and neighbour discovery require the capability CAP_NET_RAW')
+      : new AgentError(`cannot use ARP or neighbour discovery: ${error.message}`);
   } finally {
-    socket.close();
+    socket?.close();
   }
 }
 
 /** The probes and announcements of RFC 5227. */
 function arp(socket: RawSocket, on: NetworkInterface): NeighbourProtocol {
   const own = hardwareBytes(on.address);
-  // struct sockaddr_ll
-  const everyone = Buffer.concat([Buffer.alloc(12), hardwareBytes(on.broadcast), Buffer.alloc(2)]);
-  everyone.writeUInt16LE(AF.packet, 0);
-  everyone.writeUInt16BE(ETHERTYPE.arp, 2);
-  everyone.writeInt32LE(on.ifindex, 4);
-  everyone.writeUInt8(own.length, 11);
+  const everyone = arpDestination(on.ifindex, hardwareBytes(on.broadcast));
   socket.bind(everyone);
-  const header = Buffer.from([0, 0, 0, 0, own.length, 4, 0, ARP.request]);
-  header.writeUInt16BE(on.link_type === 'infiniband' ? ARP.infiniband : ARP.ethernet, 0);
-  header.writeUInt16BE(ETHERTYPE.ipv4, 2);
-  const request = (sender: string, target: string) => {
-    const parts = [header, own, addressBytes(sender), Buffer.alloc(own.length), addressBytes(target)];
-    socket.send(Buffer.concat(parts), everyone);
-  };
-  const senderAt = ARP.headerBytes + own.length;
+  const isInfiniband = on.link_type === 'infiniband';
+  const request = (address: string, target: string) =>
+    socket.send(arpRequest({ address, hardware: own, isInfiniband }, target), everyone);
   return {
     ask: (address) => request('0.0.0.0', address),
     claim: (address) => request('0.0.0.0', address),
     announce: (address) => request(address, address),
-    // A request shows as well as a reply that its sender has the address.
     answers: () =>
       socket.receive().map((packet) => {
-        const isProbe = packet.subarray(senderAt, senderAt + 4).every((byte) => byte === 0);
-        const at = isProbe ? senderAt + 4 + own.length : senderAt;
-        const hardware = hardwareText(packet.subarray(ARP.headerBytes, senderAt));
-        return { address: packet.subarray(at, at + 4), hardware, isProbe };
+        const sender = arpSender(packet, own.length);
+        return { ...sender, hardware: hardwareText(sender.hardware) };
       }),
   };
 }
@@ -116,7 +117,11 @@ function neighbourDiscovery(socket: RawSocket, on: NetworkInterface): NeighbourP
   const own = hardwareBytes(on.address);
   // The hardware address ends its option, whose length is a multiple of 8 bytes.
   const optionBytes = Math.ceil((own.length + 2) / 8) * 8;
-  const send = (message: { type: number; flags: number; option: number }, address: string, group: Buffer) => {
+  const send = (
+    message: { type: number; flags: number; option: number },
+    address: string,
+    group: Uint8Array,
+  ) => {
     const header = Buffer.from([message.type, 0, 0, 0, message.flags, 0, 0, 0]);
     const option = Buffer.alloc(optionBytes - own.length);
     option.set([message.option, optionBytes / 8]);
@@ -129,7 +134,7 @@ function neighbourDiscovery(socket: RawSocket, on: NetworkInterface): NeighbourP
   const solicitation = { type: ICMPV6.solicitation, flags: 0, option: OPTION.sourceHardware };
   const ask = (address: string) => {
     const group = addressBytes('ff02::1:ff00:0');
-    addressBytes(address).copy(group, 13, 13);
+    group.set(addressBytes(address).subarray(13), 13);
     send(solicitation, address, group);
   };
   const allNodes = addressBytes(ALL_NODES);

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addressBytes, type NetworkInterface } from '../network/network.ts';
+import { addressBytes } from '@holdfast/model';
+import type { NetworkInterface } from '../network/network.ts';
 import { type Answer, hasNeighbours, type NeighbourProtocol, withProtocol } from './neighbour-protocols.ts';
 
 export interface AddressOnInterface {
@@ -90,10 +91,12 @@ async function probeLink(
 ): Promise<Conflict[]> {
   // With several interfaces on one network, this host answers its own requests.
   const ignored = new Set(interfaces.map((each) => each.address));
-  const byBytes = new Map(addresses.map((address) => [addressBytes(address).toString('hex'), address]));
+  const byBytes = new Map(
+    addresses.map((address) => [Buffer.from(addressBytes(address)).toString('hex'), address]),
+  );
   const own = on.addr_info.find(({ local }) => !local.includes(':') && !addresses.includes(local))?.local;
   const control = isIpv6 ? undefined : own;
-  const controlBytes = control === undefined ? undefined : addressBytes(control);
+  const controlBytes = control === undefined ? undefined : Buffer.from(addressBytes(control));
   const candidates = new Map<string, Conflict>();
   for (let request = 0; request < REQUESTS; request++) {
     // A host that also answers for this host's own address is a proxy. Asked last, its answer might not fit the queue.

@@ -1,4 +1,4 @@
-import { accessSync, constants, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type AgentContext,
@@ -9,6 +9,7 @@ import {
   NotInstalledError,
   type Parameter,
 } from '@holdfast/agent-sdk';
+import { isExecutable } from '@holdfast/executor/host';
 
 /** Locations of each version's binaries in the Debian, PGDG Red Hat, SUSE and Alpine packages. */
 const BINARY_LOCATIONS = [
@@ -126,14 +127,5 @@ function namesIn(directory: string): string[] {
     return readdirSync(directory);
   } catch {
     return [];
-  }
-}
-
-export function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
   }
 }

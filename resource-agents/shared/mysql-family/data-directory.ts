@@ -1,15 +1,7 @@
-import {
-  accessSync,
-  appendFileSync,
-  chownSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join } from 'node:path';
+import { appendFileSync, chownSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, isAbsolute, join } from 'node:path';
 import { AgentError, type Identity, identityOfUser, NotInstalledError } from '@holdfast/agent-sdk';
+import { isExecutable } from '@holdfast/executor/host';
 import { dataEntries } from '../database/set-aside.ts';
 import type { Context } from './flavor.ts';
 
@@ -114,7 +106,11 @@ export function findProgram(context: Context, name: string): string {
   // Distribution packages install the server and the client programs in different directories.
   const beside = bindir ? [bindir, ...PARTS.map((part) => join(bindir, '..', part))] : [];
   const directories = bindir && name === context.flavor.server ? [bindir] : [...beside, ...usual];
-  const find = (each: string) => directories.map((directory) => join(directory, each)).find(isExecutable);
+  const find = (each: string) =>
+    directories
+      .map((directory) => join(directory, each))
+      .filter(isAbsolute)
+      .find(isExecutable);
   const found = find(name);
   if (found) return found;
   const mysql = name === 'mariadbd' ? find('mysqld') : undefined;
@@ -128,13 +124,4 @@ function unfinishedMark(context: Context): string {
 
 function isUnfinished(context: Context): boolean {
   return isEmpty(context) && existsSync(unfinishedMark(context));
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return path.startsWith('/');
-  } catch {
-    return false;
-  }
 }

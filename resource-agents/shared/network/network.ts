@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { addressBytes } from '@holdfast/model';
 
 /** An address as `ip -json address show` prints it. */
 export interface InterfaceAddress {
@@ -53,31 +54,6 @@ export function canonicalAddress(text: string): string | undefined {
 /** Compares address families without parsing. The first parse of an IPv6 address takes Node.js 10 ms. */
 export function isSameFamily(one: string, other: string): boolean {
   return one.includes(':') === other.includes(':');
-}
-
-/**
- * Returns a valid IP address in network byte order. A failover calls this several times for each address, so it avoids
- * BigInt and validation, which would double its time.
- */
-export function addressBytes(address: string): Buffer {
-  if (!address.includes(':')) return Buffer.from(address.split('.').map(Number));
-  const groups = (address.includes('.') ? embedded(address) : address).split(':');
-  const gap = groups.indexOf('');
-  const bytes = Buffer.allocUnsafe(16).fill(0);
-  groups.forEach((group, at) => {
-    // The groups after `::` count from the end.
-    const position = at < gap ? at : at + 8 - groups.length;
-    if (group !== '') bytes.writeUInt16BE(Number.parseInt(group, 16), 2 * position);
-  });
-  return bytes;
-}
-
-/** Rewrites an embedded IPv4 suffix (`::ffff:10.0.0.1`) as two hexadecimal groups. */
-function embedded(address: string): string {
-  return address.replace(/(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_, a, b, c, d) => {
-    const group = (high: string, low: string) => (Number(high) * 256 + Number(low)).toString(16);
-    return `${group(a, b)}:${group(c, d)}`;
-  });
 }
 
 /** Returns true if a valid address is in the subnet given by another address and a prefix length. */

@@ -2,9 +2,10 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type MetadataFailure, metadataFailure, ocfEnvironment } from '@holdfast/formats';
 import { isFenceAgent } from '@holdfast/model';
+import { isExecutable } from '../host/is-executable.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
-import { type AgentLocator, isExecutable, visibleEntries } from './agent-locator.ts';
+import { type AgentLocator, visibleEntries } from './agent-locator.ts';
 
 /** The metadata of an installed agent, plus the names found by scanning its script. */
 export interface InstalledAgent {

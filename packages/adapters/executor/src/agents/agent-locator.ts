@@ -1,5 +1,6 @@
-import { accessSync, constants, readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { isExecutable } from '../host/is-executable.ts';
 
 /** Directories that contain this host's agents. */
 export interface AgentDirectories {
@@ -64,17 +65,5 @@ export function visibleEntries(directory: string): string[] {
     return readdirSync(directory).filter((name) => !name.startsWith('.'));
   } catch {
     return [];
-  }
-}
-
-/** Returns true for a regular file that this process may execute. */
-export function isExecutable(path: string): boolean {
-  try {
-    // Every operation looks in a directory that lacks its agent, which must not cost an exception.
-    if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return false;
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { parseAgentMetadata } from '@holdfast/formats';
 import { FENCE_SBD } from '@holdfast/model';
 import { assert, type FenceResult, type FenceRun, type FenceRunner, type Logger } from '@holdfast/ports';
-import { isExecutable } from '../agents/agent-locator.ts';
+import { isExecutable } from '../host/is-executable.ts';
 import type { OutputRedactor } from '../secrets/output-redactor.ts';
 import { type ResolvedParameters, referencesOf, resolveSecrets } from '../secrets/resolve-secrets.ts';
 import type { SecretHost } from '../secrets/resource-secrets.ts';

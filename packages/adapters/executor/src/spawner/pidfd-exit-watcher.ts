@@ -1,5 +1,6 @@
 import { closeSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { RawSocket } from '../host/raw-socket.ts';
 import type { ExitWatcher } from './pid-file-watcher.ts';
 
 type Call = (...values: readonly unknown[]) => number;
@@ -15,7 +16,7 @@ const EPOLL_CLOEXEC = 0x80000;
 const EPOLL_CTL_ADD = 1;
 const EPOLLIN = 1;
 const AF_NETLINK = 16;
-const SOCK_RAW_CLOEXEC = 0x80003;
+const SOCK_RAW = 3;
 /** RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR. */
 const NETWORK_GROUPS = 0x111;
 /** struct epoll_event is packed only on x86-64. */
@@ -44,8 +45,6 @@ class PidfdExitWatcher implements ExitWatcher {
   readonly isSupported: boolean;
   readonly #syscall: Call;
   readonly #control: Call;
-  readonly #socket: Call;
-  readonly #bind: Call;
   readonly #wait: ReturnType<CLibrary['func']>;
   readonly #epoll: number;
   readonly #events = Buffer.alloc(MAX_EVENTS * EVENT_BYTES);
@@ -54,8 +53,6 @@ class PidfdExitWatcher implements ExitWatcher {
   constructor(library: CLibrary) {
     this.#syscall = library.func('long syscall(long, int, unsigned int)');
     this.#control = library.func('int epoll_ctl(int, int, int, uint8_t *)');
-    this.#socket = library.func('int socket(int, int, int)');
-    this.#bind = library.func('int bind(int, const uint8_t *, int)');
     this.#wait = library.func('int epoll_wait(int, _Out_ uint8_t *, int, int)');
     this.#epoll = library.func('int epoll_create1(int)')(EPOLL_CLOEXEC);
     const eventfd = library.func('int eventfd(unsigned int, int)');
@@ -83,18 +80,20 @@ class PidfdExitWatcher implements ExitWatcher {
 
   /** A netlink socket becomes readable at a change, as a pidfd does at an exit, so the same thread waits for it. */
   onNextNetworkChange(callback: () => void): boolean {
-    const socket = this.#socket(AF_NETLINK, SOCK_RAW_CLOEXEC, 0);
-    if (socket < 0) return false;
     // struct sockaddr_nl
     const address = Buffer.alloc(12);
     address.writeUInt16LE(AF_NETLINK, 0);
     address.writeUInt32LE(NETWORK_GROUPS, 8);
-    if (this.#bind(socket, address, address.length) < 0) {
-      closeSync(socket);
+    let socket: RawSocket | undefined;
+    try {
+      socket = new RawSocket(AF_NETLINK, SOCK_RAW, 0);
+      socket.bind(address);
+    } catch {
+      socket?.close();
       return false;
     }
-    this.#waiting.set(socket, callback);
-    this.#add(socket);
+    this.#waiting.set(socket.descriptor, callback);
+    this.#add(socket.descriptor);
     return true;
   }
 

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { isExecutable } from '../agents/agent-locator.ts';
+import { isExecutable } from '../host/is-executable.ts';
 import { isSingleUnit } from './unit-name.ts';
 import { parseUnits, showArguments, type UnitProperties } from './unit-properties.ts';
 

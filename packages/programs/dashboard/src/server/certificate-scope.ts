@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { PageAuthority } from '@holdfast/client';
-import { hasKeyIdentifier } from '@holdfast/model';
+import { addressBytes, hasKeyIdentifier } from '@holdfast/model';
 
 /** The network prefix in bytes that a CA of version 0.9.0 covers, by address length: `/24` and `/64`. */
 const WIDE_NETWORK_BYTES = { 4: 3, 16: 8 } as const;
@@ -22,7 +22,7 @@ export function mayServe({ certificate, names }: PageAuthority, host: string): b
 }
 
 function isSameHost(name: string, host: string): boolean {
-  return isIP(name) ? addressBytes(name).equals(addressBytes(host)) : name === host;
+  return isIP(name) ? Buffer.from(addressBytes(name)).equals(addressBytes(host)) : name === host;
 }
 
 /** A CA of a version up to 0.9.0 covers the network of an address, and the parent domain of a name of four labels. */
@@ -33,16 +33,6 @@ function isInWideScope(name: string, host: string): boolean {
 }
 
 function wideNetworkOf(address: string): Buffer {
-  const bytes = addressBytes(address);
+  const bytes = Buffer.from(addressBytes(address));
   return bytes.subarray(0, WIDE_NETWORK_BYTES[bytes.length as 4 | 16]);
-}
-
-/** Returns the bytes of an IP address, as encoded in a certificate. */
-export function addressBytes(address: string): Buffer {
-  if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number));
-  // URL parsing normalizes an IPv6 address to hexadecimal groups only.
-  const canonical = new URL(`http://[${address}]`).hostname.slice(1, -1);
-  const [head = [], tail = []] = canonical.split('::').map((half) => half.split(':').filter(Boolean));
-  const middle = Array<string>(8 - head.length - tail.length).fill('0');
-  return Buffer.from([...head, ...middle, ...tail].map((group) => group.padStart(4, '0')).join(''), 'hex');
 }

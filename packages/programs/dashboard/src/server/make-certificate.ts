@@ -8,8 +8,7 @@ import {
   X509Certificate,
 } from 'node:crypto';
 import { isIP } from 'node:net';
-import { hasKeyIdentifier } from '@holdfast/model';
-import { addressBytes } from './certificate-scope.ts';
+import { addressBytes, hasKeyIdentifier } from '@holdfast/model';
 
 /** A certificate and its private key, both in PEM format. */
 export interface ServerCertificate {
@@ -130,7 +129,7 @@ function authorityExtensions(names: readonly string[]): Buffer[] {
 
 /** Confines a stolen CA key to the given hosts. A name type without constraints would be unrestricted. */
 function nameConstraints(names: readonly string[]): Buffer {
-  const addresses = names.filter((name) => isIP(name)).map(addressBytes);
+  const addresses = names.filter((name) => isIP(name)).map((name) => Buffer.from(addressBytes(name)));
   const hosts = [...names.filter((name) => !isIP(name)), NO_HOST];
   const permitted = [
     ...hosts.map(altName),
@@ -175,7 +174,9 @@ function criticalExtension(id: string, value: Buffer): Buffer {
 }
 
 function altName(name: string): Buffer {
-  return isIP(name) ? der(ALT_NAME.address, addressBytes(name)) : der(ALT_NAME.host, Buffer.from(name));
+  return isIP(name)
+    ? der(ALT_NAME.address, Buffer.from(addressBytes(name)))
+    : der(ALT_NAME.host, Buffer.from(name));
 }
 
 /** Encodes a UTCTime (`YYMMDDhhmmssZ`), which certificates use for dates up to 2049. */

@@ -38,3 +38,29 @@ export function ipv4Network(cidr: string): string {
   });
   return `${octets.join('.')}/${length}`;
 }
+
+/**
+ * Returns a valid IP address in network byte order. A failover calls this several times for each address, so it avoids
+ * BigInt and validation, which would double its time.
+ */
+export function addressBytes(address: string): Uint8Array {
+  if (!address.includes(':')) return Uint8Array.from(address.split('.').map(Number));
+  const groups = (address.includes('.') ? embedded(address) : address).split(':');
+  const gap = groups.indexOf('');
+  const bytes = new Uint8Array(16);
+  groups.forEach((group, at) => {
+    // The groups after `::` count from the end.
+    const position = at < gap ? at : at + 8 - groups.length;
+    const value = Number.parseInt(group, 16);
+    if (group !== '') bytes.set([value >> 8, value], 2 * position);
+  });
+  return bytes;
+}
+
+/** Rewrites an embedded IPv4 suffix (`::ffff:10.0.0.1`) as two hexadecimal groups. */
+function embedded(address: string): string {
+  return address.replace(/(\d+)\.(\d+)\.(\d+)\.(\d+)$/, (_, a, b, c, d) => {
+    const group = (high: string, low: string) => (Number(high) * 256 + Number(low)).toString(16);
+    return `${group(a, b)}:${group(c, d)}`;
+  });
+}

@@ -2,7 +2,6 @@ import { close } from 'node:fs';
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { getSystemErrorMessage } from 'node:util';
-import { AgentError, PermissionError } from '@holdfast/agent-sdk';
 
 const DECLARATIONS = {
   socket: 'int socket(int, int, int)',
@@ -11,6 +10,7 @@ const DECLARATIONS = {
   attachFilter: 'int setsockopt(int, int, int, const sock_fprog *, int)',
   sendto: 'long sendto(int, const uint8_t *, size_t, int, const uint8_t *, int)',
   recv: 'long recv(int, _Out_ uint8_t *, size_t, int)',
+  interfaceIndex: 'int if_nametoindex(const char *)',
 } as const;
 const NONBLOCK_CLOEXEC = 0x800 | 0x80000;
 const MAX_PACKET_BYTES = 256;
@@ -25,7 +25,7 @@ const SEND_WAIT_MS = 100;
 export type FilterInstruction = readonly [code: number, ifTrue: number, ifFalse: number, constant: number];
 
 type Name = keyof typeof DECLARATIONS;
-type Value = number | Buffer | { readonly length: number; readonly instructions: Buffer };
+type Value = number | string | Buffer | { readonly length: number; readonly instructions: Buffer };
 type Call = (...values: readonly Value[]) => number;
 type Library = Record<Name, Call> & { errno(): number };
 
@@ -46,20 +46,38 @@ export function loadSocketCalls(): Library {
   return library;
 }
 
-/** A socket that never waits for a packet. Requires CAP_NET_RAW. Methods throw AgentError if the kernel refuses. */
+/** Returns the index of a network interface, or 0 if there is none of that name. */
+export function interfaceIndex(name: string): number {
+  return loadSocketCalls().interfaceIndex(name);
+}
+
+/** The failure of the socket call that was made last. */
+export class SocketError extends Error {
+  readonly call: string;
+  readonly errno: number;
+
+  constructor(call: string) {
+    const errno = loadSocketCalls().errno();
+    super(`${call}: ${getSystemErrorMessage(-errno)}`);
+    this.call = call;
+    this.errno = errno;
+  }
+}
+
+/** A socket of a family that Node lacks. It never waits for a packet. Methods throw SocketError if the kernel refuses. */
 export class RawSocket {
-  readonly #descriptor: number;
+  readonly descriptor: number;
 
   constructor(family: number, type: number, protocol: number) {
-    this.#descriptor = call('socket', family, type | NONBLOCK_CLOEXEC, protocol);
+    this.descriptor = call('socket', family, type | NONBLOCK_CLOEXEC, protocol);
   }
 
   bind(address: Buffer): void {
-    call('bind', this.#descriptor, address, address.length);
+    call('bind', this.descriptor, address, address.length);
   }
 
   setOption(level: number, name: number, value: Buffer): void {
-    call('setsockopt', this.#descriptor, level, name, value, value.length);
+    call('setsockopt', this.descriptor, level, name, value, value.length);
   }
 
   /** Receives only the packets of one interface. */
@@ -77,7 +95,7 @@ export class RawSocket {
     const { level, attachFilter } = SOCKET_OPTION;
     call(
       'attachFilter',
-      this.#descriptor,
+      this.descriptor,
       level,
       attachFilter,
       { length: program.length, instructions },
@@ -85,46 +103,43 @@ export class RawSocket {
     );
   }
 
+  /** Returns false if the kernel does not take the packet at once. */
+  trySend(packet: Buffer, to: Buffer): boolean {
+    return loadSocketCalls().sendto(this.descriptor, packet, packet.length, 0, to, to.length) >= 0;
+  }
+
+  /** Blocks the process while the queue of the interface is full, so the daemon must not use it. */
   send(packet: Buffer, to: Buffer): void {
-    const { sendto, errno } = loadSocketCalls();
+    const { errno } = loadSocketCalls();
     const { EAGAIN, ENOBUFS } = constants.errno;
-    for (
-      let waitedMs = 0;
-      sendto(this.#descriptor, packet, packet.length, 0, to, to.length) < 0;
-      waitedMs++
-    ) {
-      if (![EAGAIN, ENOBUFS].includes(errno()) || waitedMs === SEND_WAIT_MS) throw failure('sendto');
+    for (let waitedMs = 0; !this.trySend(packet, to); waitedMs++) {
+      if (![EAGAIN, ENOBUFS].includes(errno()) || waitedMs === SEND_WAIT_MS) throw new SocketError('sendto');
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
     }
   }
 
-  /** Returns the packets that have arrived. */
-  receive(): Buffer[] {
+  /** Returns the packets that have arrived, but no more than `limit`. */
+  receive(limit = Number.POSITIVE_INFINITY): Buffer[] {
     const { recv, errno } = loadSocketCalls();
-    for (const packets: Buffer[] = []; ; ) {
+    const packets: Buffer[] = [];
+    while (packets.length < limit) {
       const packet = Buffer.alloc(MAX_PACKET_BYTES);
-      const length = Number(recv(this.#descriptor, packet, packet.length, 0));
+      const length = Number(recv(this.descriptor, packet, packet.length, 0));
       if (length >= 0) packets.push(packet.subarray(0, length));
-      else if (errno() === constants.errno.EAGAIN) return packets;
-      else throw failure('recv');
+      else if (errno() === constants.errno.EAGAIN) break;
+      else throw new SocketError('recv');
     }
+    return packets;
   }
 
   /** Closes in the background, because the kernel takes tens of milliseconds to close a packet socket. */
   close(): void {
-    close(this.#descriptor, () => undefined);
+    close(this.descriptor, () => undefined);
   }
 }
 
 function call(name: Name, ...values: readonly Value[]): number {
   const result = Number(loadSocketCalls()[name](...values));
-  if (result < 0) throw failure(name);
+  if (result < 0) throw new SocketError(name);
   return result;
-}
-
-function failure(name: Name): AgentError {
-  const errno = loadSocketCalls().errno();
-  return name === 'socket' && errno === constants.errno.EPERM
-    ? new PermissionError('ARP and neighbour discovery require the capability CAP_NET_RAW')
-    : new AgentError(`cannot use ARP or neighbour discovery: ${name}: ${getSystemErrorMessage(-errno)}`);
 }

@@ -1,0 +1,11 @@
+/** @holdfast/executor/host: the system calls and packets that the daemon and the agents share. */
+
+export { arpDestination, arpRequest, arpSender } from './arp-packets.ts';
+export { isExecutable } from './is-executable.ts';
+export {
+  type FilterInstruction,
+  interfaceIndex,
+  loadSocketCalls,
+  RawSocket,
+  SocketError,
+} from './raw-socket.ts';
