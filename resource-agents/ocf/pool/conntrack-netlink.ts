@@ -108,15 +108,20 @@ async function* messages(socket: number): AsyncGenerator<Message> {
   const buffer = Buffer.alloc(DATAGRAM_BYTES);
   for (;;) {
     const { bytesRead } = await promisify(read)(socket, buffer, 0, buffer.length, null);
-    for (let at = 0; at < bytesRead; at += aligned(buffer.readUInt32LE(at))) {
-      const payload = buffer.subarray(at + HEADER_BYTES, at + buffer.readUInt32LE(at));
-      yield { type: buffer.readUInt16LE(at + 4), payload };
-    }
+    yield* messagesIn(buffer.subarray(0, bytesRead));
+  }
+}
+
+/** Splits a datagram into its messages. */
+export function* messagesIn(datagram: Buffer): Generator<Message> {
+  for (let at = 0; at < datagram.length; at += aligned(datagram.readUInt32LE(at))) {
+    const payload = datagram.subarray(at + HEADER_BYTES, at + datagram.readUInt32LE(at));
+    yield { type: datagram.readUInt16LE(at + 4), payload };
   }
 }
 
 /** Splits a list of attributes by type. Each keeps its header and padding, so that it can be sent back. */
-function attributesIn(list: Buffer | undefined): Map<number, Buffer> {
+export function attributesIn(list: Buffer | undefined): Map<number, Buffer> {
   const attributes = new Map<number, Buffer>();
   for (let at = 0; list && at < list.length; at += aligned(list.readUInt16LE(at))) {
     const type = list.readUInt16LE(at + 2) & ATTRIBUTE_TYPE_MASK;
@@ -125,7 +130,7 @@ function attributesIn(list: Buffer | undefined): Map<number, Buffer> {
   return attributes;
 }
 
-function udpFlowOf(entry: ReadonlyMap<number, Buffer>, version: 4 | 6): UdpFlow | undefined {
+export function udpFlowOf(entry: ReadonlyMap<number, Buffer>, version: 4 | 6): UdpFlow | undefined {
   const field = (tuple: number, part: number, type: number) =>
     contentOf(attributesIn(contentOf(attributesIn(contentOf(entry.get(tuple))).get(part))).get(type));
   if (field(ENTRY.original, TUPLE.protocol, PROTOCOL.number)?.[0] !== IPPROTO_UDP) return undefined;
