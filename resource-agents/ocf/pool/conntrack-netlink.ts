@@ -114,19 +114,25 @@ async function* messages(socket: number): AsyncGenerator<Message> {
 
 /** Splits a datagram into its messages. */
 export function* messagesIn(datagram: Buffer): Generator<Message> {
-  for (let at = 0; at < datagram.length; at += aligned(datagram.readUInt32LE(at))) {
-    const payload = datagram.subarray(at + HEADER_BYTES, at + datagram.readUInt32LE(at));
-    yield { type: datagram.readUInt16LE(at + 4), payload };
+  for (const message of split(datagram, HEADER_BYTES, 4))
+    yield { type: message.readUInt16LE(4), payload: message.subarray(HEADER_BYTES, message.readUInt32LE()) };
+}
+
+/** Splits messages or attributes, each of which begins with its length. They keep their padding. @throws Error */
+function* split(list: Buffer, headerBytes: number, lengthBytes: 2 | 4): Generator<Buffer> {
+  for (let at = 0; at < list.length; ) {
+    const length = at + headerBytes <= list.length ? list.readUIntLE(at, lengthBytes) : 0;
+    if (length < headerBytes || at + length > list.length) throw malformed();
+    yield list.subarray(at, at + aligned(length));
+    at += aligned(length);
   }
 }
 
 /** Splits a list of attributes by type. Each keeps its header and padding, so that it can be sent back. */
 export function attributesIn(list: Buffer | undefined): Map<number, Buffer> {
   const attributes = new Map<number, Buffer>();
-  for (let at = 0; list && at < list.length; at += aligned(list.readUInt16LE(at))) {
-    const type = list.readUInt16LE(at + 2) & ATTRIBUTE_TYPE_MASK;
-    attributes.set(type, list.subarray(at, at + aligned(list.readUInt16LE(at))));
-  }
+  for (const attribute of list ? split(list, ATTRIBUTE_HEADER_BYTES, 2) : [])
+    attributes.set(attribute.readUInt16LE(2) & ATTRIBUTE_TYPE_MASK, attribute);
   return attributes;
 }
 
@@ -136,14 +142,19 @@ export function udpFlowOf(entry: ReadonlyMap<number, Buffer>, version: 4 | 6): U
   if (field(ENTRY.original, TUPLE.protocol, PROTOCOL.number)?.[0] !== IPPROTO_UDP) return undefined;
   return {
     destination: addressText(field(ENTRY.original, TUPLE.addresses, ADDRESS[version].destination)),
-    port: field(ENTRY.original, TUPLE.protocol, PROTOCOL.destinationPort)?.readUInt16BE() ?? 0,
+    port: portOf(field(ENTRY.original, TUPLE.protocol, PROTOCOL.destinationPort)),
     replyAddress: addressText(field(ENTRY.reply, TUPLE.addresses, ADDRESS[version].source)),
-    replyPort: field(ENTRY.reply, TUPLE.protocol, PROTOCOL.sourcePort)?.readUInt16BE() ?? 0,
+    replyPort: portOf(field(ENTRY.reply, TUPLE.protocol, PROTOCOL.sourcePort)),
   };
 }
 
 function contentOf(attribute: Buffer | undefined): Buffer | undefined {
   return attribute?.subarray(ATTRIBUTE_HEADER_BYTES, attribute.readUInt16LE());
+}
+
+function portOf(bytes: Buffer | undefined): number {
+  if (bytes && bytes.length < 2) throw malformed();
+  return bytes?.readUInt16BE() ?? 0;
 }
 
 function addressText(bytes: Buffer = Buffer.alloc(0)): string {
@@ -163,4 +174,8 @@ function checkResult(payload: Buffer): void {
 function failure(errno: number): Error {
   const [name = errno] = Object.entries(constants.errno).find(([, value]) => value === errno) ?? [];
   return new Error(`${FAILURE} (nf_conntrack_netlink): ${name}`);
+}
+
+function malformed(): Error {
+  return new Error(`${FAILURE}: a netlink message is malformed`);
 }
