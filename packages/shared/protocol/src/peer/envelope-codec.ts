@@ -70,7 +70,9 @@ export function checkEnvelope(value: unknown, cluster: string): Envelope {
     throw malformed('the message list is missing or too long');
   for (const part of parts) {
     if (isPeerMessage(part)) continue;
-    const problem = `invalid message of kind ${String(part?.kind).slice(0, 40)}`;
+    // Converting an object to a string throws if it has a field named `toString`.
+    const kind = typeof part?.kind === 'object' ? 'object' : String(part?.kind);
+    const problem = `invalid message of kind ${kind.slice(0, 40)}`;
     throw malformed(accepts(anyObject, part) ? problem : 'a message is not an object');
   }
   return value as unknown as Envelope;
