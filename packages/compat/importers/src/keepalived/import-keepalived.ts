@@ -60,7 +60,7 @@ export function convertKeepalived(
       isLoss,
     );
   const hosts = files.map((file) => parseHost(reportingIncludes(file, list, files.length), outcomes));
-  const ids = new Set<string>();
+  const ids = new Map<string, number>();
   const newId = (name: string) => uniqueId(name, ids);
   const checks = new HealthChecks(report, newId);
   const found = findServices(hosts, report);
@@ -153,12 +153,16 @@ function mailAlert(hosts: readonly ParsedHost[]): string[] {
   return [`alert ${MAIL_ALERT} mail ${params === '' ? '' : `attributes ${params} `}${to}`];
 }
 
-/** Converts a keepalived name, which may contain any characters, to a valid and unique id. */
-function uniqueId(name: string, taken: Set<string>): string {
+/**
+ * Converts a keepalived name, which may contain any characters, to a valid and unique id.
+ * @param taken the ids in use, each with the next suffix to try for it
+ */
+function uniqueId(name: string, taken: Map<string, number>): string {
   const plain = name.replace(/[^\w.-]+/g, '-').replace(/^-+|-+$/g, '') || 'address';
   const begun = /^[A-Za-z_]/.test(plain) ? plain : `vrrp-${plain}`;
   let id = begun;
-  for (let count = 2; taken.has(id); count += 1) id = `${begun}-${count}`;
-  taken.add(id);
+  let count = taken.get(begun) ?? 2;
+  while (taken.has(id)) id = `${begun}-${count++}`;
+  taken.set(id, 2).set(begun, count);
   return id;
 }
