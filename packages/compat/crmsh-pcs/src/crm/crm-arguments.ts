@@ -1,5 +1,6 @@
 import { takeFlags } from '@holdfast/admin';
 import { parseBoolean, parseDurationMs } from '@holdfast/model';
+import { wordTable } from '../word-table.ts';
 
 export interface TranslatedCommand {
   readonly id: string;
@@ -29,7 +30,7 @@ const TRANSLATORS: Readonly<Record<string, (args: readonly string[]) => Translat
 };
 
 /** The arguments of `configure ptest` that map to a `simulate` flag. The others select graphs and verbosity. */
-const SIMULATE_FLAGS: Readonly<Record<string, string>> = { scores: '--scores', utilization: '--utilization' };
+const SIMULATE_FLAGS = wordTable<string>({ scores: '--scores', utilization: '--utilization' });
 
 /** Translates crmsh's arguments for a Holdfast command. Holdfast flags may be mixed in. */
 export function translateArguments(id: string, args: readonly string[]): TranslatedCommand {
@@ -49,7 +50,7 @@ export function withFlags({ id, argv }: TranslatedCommand, flags: readonly strin
 }
 
 /** The `crm_mon` option for each argument of `crm status`. */
-const STATUS_OPTIONS: Readonly<Record<string, string>> = {
+const STATUS_OPTIONS = wordTable<string>({
   full: '-ncrft',
   bynode: '-n',
   inactive: '-r',
@@ -65,7 +66,7 @@ const STATUS_OPTIONS: Readonly<Record<string, string>> = {
   brief: '-b',
   xml: '--output-as=xml',
   html: '--output-as=html',
-};
+});
 
 /**
  * Translates `crm status` to `crm_mon`, whose output scripts parse. On a terminal or with Holdfast flags it becomes

@@ -1,5 +1,7 @@
+import { wordTable } from '../word-table.ts';
+
 /** The commands of each crmsh level, mapped to a Holdfast command id and its leading arguments. */
-export const LEVELS: Readonly<Record<string, ReadonlyMap<string, string>>> = {
+export const LEVELS = wordTable<ReadonlyMap<string, string>>({
   resource: new Map([
     ['status', 'resource:list'],
     ['show', 'resource:list'],
@@ -105,7 +107,7 @@ export const LEVELS: Readonly<Record<string, ReadonlyMap<string, string>>> = {
     ['simulate', 'simulate'],
     ['commit', ''],
   ]),
-};
+});
 
 /** Levels that crmsh also offers inside `configure`. Entering them from there keeps uncommitted changes. */
 export const LEVELS_IN_CONFIGURE: readonly string[] = ['ra', 'cib', 'history', 'cibstatus', 'template'];

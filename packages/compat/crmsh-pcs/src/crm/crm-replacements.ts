@@ -1,8 +1,10 @@
+import { wordTable } from '../word-table.ts';
+
 const SITES =
   'run a separate cluster at each site, and grant tickets manually with "holdfast ticket grant TICKET --force"';
 
 /** Alternatives to suggest for unsupported crmsh commands, keyed by level or by level and command. */
-const REPLACEMENTS: Readonly<Record<string, string>> = {
+const REPLACEMENTS = wordTable<string>({
   cib: 'specify the shadow CIB with each command: "crm -c NAME ...", or "holdfast --file FILE ..."',
   assist: '"crm configure assist template|weak-bond ..."',
   'configure graph': '"holdfast simulate --svg FILE" draws the transition graph',
@@ -35,7 +37,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
     'it is hidden unless --secrets is given',
   script: 'load a file of configuration statements with "holdfast configure load FILE"',
   template: 'load a file of configuration statements with "holdfast configure load FILE"',
-};
+});
 
 /** Returns the alternative to suggest for an unsupported crmsh command, if there is one. */
 export function replacementOf(args: readonly string[]): string | undefined {

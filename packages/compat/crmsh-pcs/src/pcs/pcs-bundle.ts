@@ -1,5 +1,6 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { type Bundle, HoldfastError } from '@holdfast/model';
+import { wordTable } from '../word-table.ts';
 import { freshId, type PcsArguments, type PcsEdit, sections, usageError } from './pcs-arguments.ts';
 import { assignPairs, byName, newBlock, type Pair, pairsOf, refuseUnknownOptions } from './pcs-nvpairs.ts';
 
@@ -18,7 +19,7 @@ const CONTAINER = [
 ];
 const NETWORK = ['control-port', 'host-interface', 'host-netmask', 'ip-range-start'];
 const LAST_PORT = 65_535;
-const BOUNDS: Readonly<Record<string, readonly [least: number, most: number]>> = {
+const BOUNDS = wordTable<readonly [least: number, most: number]>({
   masters: [0, Infinity],
   'promoted-max': [0, Infinity],
   replicas: [1, Infinity],
@@ -27,7 +28,7 @@ const BOUNDS: Readonly<Record<string, readonly [least: number, most: number]>> =
   'host-netmask': [1, 32],
   port: [1, LAST_PORT],
   'internal-port': [1, LAST_PORT],
-};
+});
 /** The valid options of each kind of mapping, and those of which exactly one is required. */
 const MAPPINGS = {
   'port-map': { known: ['id', 'internal-port', 'port', 'range'], oneOf: ['port', 'range'] },

@@ -2,6 +2,7 @@ import { type ConfigurationDraft, findInBlocks } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import { asLine } from '../crm/translate-crm.ts';
+import { wordTable } from '../word-table.ts';
 import { type PcsArguments, type PcsTranslation, SHOW_COMMANDS, usageError } from './pcs-arguments.ts';
 import { pushCib } from './pcs-cib-push.ts';
 import { assignPairs, byName, type Pair, pairsOf, refuseNonIntegers } from './pcs-nvpairs.ts';
@@ -11,12 +12,12 @@ import { membersView } from './views/members-view.ts';
 export const STATUS: TranslatedCommand = { id: 'status', argv: ['--all'] };
 
 /** The node attribute that each command sets or removes. */
-const SWITCHES: Readonly<Record<string, Pair>> = {
+const SWITCHES = wordTable<Pair>({
   standby: ['standby', 'on'],
   unstandby: ['standby', null],
   maintenance: ['maintenance', 'on'],
   unmaintenance: ['maintenance', null],
-};
+});
 
 /** Translates `pcs node`. Returns undefined for an unknown subcommand. */
 export function pcsNode({ words, options }: PcsArguments): PcsTranslation | undefined {

@@ -7,12 +7,13 @@ import {
   parseBoolean,
   parseDurationMs,
 } from '@holdfast/model';
+import { wordTable } from '../word-table.ts';
 import { usageError } from './pcs-arguments.ts';
 import { type Pair, pairsOf } from './pcs-nvpairs.ts';
 import { changePrimitive } from './pcs-resource-tree.ts';
 
 /** The valid operation attributes, each with its validator. Undefined accepts any value. */
-const ATTRIBUTES: Readonly<Record<string, ((value: string) => boolean) | undefined>> = {
+const ATTRIBUTES = wordTable<((value: string) => boolean) | undefined>({
   description: undefined,
   enabled: (value) => parseBoolean(value) !== undefined,
   id: (value) => /^[A-Za-z_][\w.-]*$/.test(value),
@@ -25,7 +26,7 @@ const ATTRIBUTES: Readonly<Record<string, ((value: string) => boolean) | undefin
   role: (value) => /^(stopped|started|promoted|unpromoted|master|slave)$/i.test(value),
   'start-delay': isDuration,
   timeout: isDuration,
-};
+});
 /** Operation names that are valid even if the agent's metadata does not list them. */
 const KNOWN = [
   'demote',

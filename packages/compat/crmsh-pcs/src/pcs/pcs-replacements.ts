@@ -1,8 +1,10 @@
+import { wordTable } from '../word-table.ts';
+
 const SETUP =
   'run "holdfast cluster init" on the first host, then run the printed join command on the others';
 
 /** Alternatives to suggest for unsupported pcs commands, keyed by their first one or two arguments. */
-const REPLACEMENTS: Readonly<Record<string, string>> = {
+const REPLACEMENTS = wordTable<string>({
   booth: 'edit /etc/booth/booth.conf and use the "booth" command itself (docs/sites.md)',
   client:
     'no action is needed, because nodes authenticate each other without a password once they have joined',
@@ -36,7 +38,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   'stonith sbd':
     'with a shared disk, "systemctl enable --now holdfast-sbd" on every node; without one, configure a watchdog ' +
     'in /etc/holdfast/holdfast.json (see docs/fencing.md)',
-};
+});
 
 /** Returns the alternative to suggest for an unsupported pcs command, if there is one. */
 export function pcsReplacement([level = '', command = '']: readonly string[]): string | undefined {

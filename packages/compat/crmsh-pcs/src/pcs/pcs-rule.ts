@@ -1,4 +1,5 @@
 import type { DateExpression, Rule, RuleExpression } from '@holdfast/model';
+import { wordTable } from '../word-table.ts';
 import { usageError } from './pcs-arguments.ts';
 
 const COMPARISONS = ['eq', 'ne', 'lt', 'gt', 'lte', 'gte'];
@@ -21,7 +22,7 @@ const PERIODS = [
 
 type Conditions = Pick<Rule, 'booleanOp' | 'expressions'>;
 
-const RANGES: Readonly<Record<string, readonly [least: number, most: number]>> = {
+const RANGES = wordTable<readonly [least: number, most: number]>({
   hours: [0, 23],
   monthdays: [1, 31],
   months: [1, 12],
@@ -30,7 +31,7 @@ const RANGES: Readonly<Record<string, readonly [least: number, most: number]>> =
   weeks: [1, 53],
   yearsdays: [1, 366],
   yeardays: [1, 366],
-};
+});
 
 /**
  * Parses a rule in pcs syntax. Operators associate from left to right without precedence: `a or b and c` is `(a or b)

@@ -1,3 +1,4 @@
+import { wordTable } from '../word-table.ts';
 import { pcsAcl } from './pcs-acl.ts';
 import { pcsAlert } from './pcs-alert.ts';
 import {
@@ -62,7 +63,7 @@ const LEVELS: Readonly<Record<(typeof PCS_LEVELS)[number], Level>> = {
 };
 
 /** The commands that accept each option. Any other command rejects the option instead of ignoring it. */
-const ACCEPTED_BY: Readonly<Record<string, RegExp>> = {
+const ACCEPTED_BY = wordTable<RegExp>({
   after: /^(resource create|resource group add|stonith create|tag update)/,
   before: /^(resource create|resource group add|stonith create|tag update)/,
   disabled: /^(resource create|resource bundle|stonith create)/,
@@ -74,7 +75,7 @@ const ACCEPTED_BY: Readonly<Record<string, RegExp>> = {
   promoted: /^resource (move|ban|clear)/,
   safe: /^resource disable/,
   simulate: /^resource (safe-)?disable/,
-};
+});
 
 /** Translates a pcs command line to a Holdfast command, tool call or edit. @throws HoldfastError USAGE */
 export function translatePcs(argv: readonly string[]): PcsTranslation {

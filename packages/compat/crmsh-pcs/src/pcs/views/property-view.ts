@@ -1,11 +1,12 @@
 import { optionOrDefault } from '@holdfast/admin';
 import type { XmlElement } from '@holdfast/formats';
 import { OPTION_DEFAULTS } from '@holdfast/model';
+import { wordTable } from '../../word-table.ts';
 import { usageError } from '../pcs-arguments.ts';
 import { pairsIn, sectionOf } from './view-formatting.ts';
 
 /** The names that pcs shows for cluster options whose canonical Holdfast name differs. */
-const NAMES_OF_PCS: Readonly<Record<string, string>> = {
+const NAMES_OF_PCS = wordTable<string>({
   'fencing-enabled': 'stonith-enabled',
   'fencing-action': 'stonith-action',
   'fencing-timeout': 'stonith-timeout',
@@ -13,7 +14,7 @@ const NAMES_OF_PCS: Readonly<Record<string, string>> = {
   'fencing-watchdog-timeout': 'stonith-watchdog-timeout',
   'stop-removed-resources': 'stop-orphan-resources',
   'cancel-removed-actions': 'stop-orphan-actions',
-};
+});
 
 /** How default values are shown: `all` merges them with configured values, `defaults` shows only them. */
 export type ShownDefaults = 'all' | 'defaults' | undefined;
