@@ -36,6 +36,7 @@ const UNDECODED = '\ufffd';
  * Converts the keepalived files of several hosts to one configuration. Virtual IPs and routes become resources,
  * priorities become scores, and checks and notify scripts become clones with the parameters of each host.
  * @throws HoldfastError CONFIG_SYNTAX with the position, if a file is not a valid keepalived configuration
+ * @throws HoldfastError CONFIG_INVALID if the result has too many objects
  */
 export function importKeepalived(files: readonly KeepalivedHost[], guarantee?: Guarantee): ImportResult {
   return convertKeepalived(files, new LineOutcomes(), guarantee);
