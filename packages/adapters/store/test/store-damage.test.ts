@@ -116,6 +116,14 @@ describe('a damaged store', () => {
     expect(new Set(results)).toEqual(new Set(['STORE_CORRUPT']));
   });
 
+  test('is rejected if a key in a table is too short, at which LevelDB would abort the process', async () => {
+    const path = freshCopy();
+    const table = filesLike(path, /\.ldb$/)[0]!;
+    // The second byte of a table is the length of its first key.
+    writeFileSync(table, readFileSync(table).fill(3, 1, 2));
+    expect(await outcome(path)).toBe('STORE_CORRUPT');
+  });
+
   test('is rejected if any of its files is removed', async () => {
     for (const name of readdirSync(join(sound, 'db')).filter((file) =>
       /CURRENT|MANIFEST|ldb|log$/.test(file),
