@@ -64,7 +64,7 @@ export class SocketError extends Error {
   }
 }
 
-/** A socket of a family that Node lacks. It never waits for a packet. Methods throw SocketError if the kernel refuses. */
+/** A socket of a family that Node lacks. It never waits for data. Methods throw SocketError if the kernel refuses. */
 export class RawSocket {
   readonly descriptor: number;
 
