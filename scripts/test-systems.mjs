@@ -39,11 +39,11 @@ export const SUBJECTS = {
     programs: { PostgreSQL: `\${HOLDFAST_POSTGRES:-${NEWEST_POSTGRES}}/postgres --version` },
   },
   MariaDB: {
-    tests: [`${DATABASES}/replicated-databases-mariadb.test.ts`, '-t', 'ocf:holdfast:mariadb'],
+    tests: [`${DATABASES}/replicated-databases-mariadb`, '-t', 'ocf:holdfast:mariadb'],
     programs: { MariaDB: '/usr/sbin/mariadbd --version' },
   },
   MySQL: {
-    tests: [`${DATABASES}/replicated-databases-mysql.test.ts`],
+    tests: [`${DATABASES}/replicated-databases-mysql`],
     programs: { MySQL: "$HOLDFAST_MYSQL/mysqld --version | sed 's/.* Ver //'" },
   },
   MongoDB: {

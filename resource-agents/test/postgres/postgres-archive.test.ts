@@ -1,4 +1,3 @@
-// @module-tag system
 // @module-tag soak
 
 import { appendFileSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

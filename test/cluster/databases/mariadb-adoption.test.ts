@@ -103,7 +103,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
     expect(cluster.machines.filter(isSetAside)).toEqual([]);
   });
 
-  describe('once adopted', { tags: 'soak' }, () => {
+  describe('once adopted', () => {
     test.each(['m2', 'm3', 'm1'])(
       'switches over to %s, which its replicas follow at once',
       async (target) => {

@@ -172,7 +172,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       for (const machine of cluster.machines) await cluster.boot(machine);
     });
 
-    test('when all nodes lose power, and the secondaries boot first', { tags: 'soak' }, async () => {
+    test('when all nodes lose power, and the secondaries boot first', async () => {
       await underWrites(async (primary) => {
         await Promise.all(cluster.machines.map((machine) => cluster.powerOff(machine)));
         cluster.power.keepsOff.add(primary.name);
@@ -182,16 +182,14 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       for (const machine of cluster.machines) await cluster.boot(machine);
     });
 
-    test('when the primary is cut off from the other nodes, but not from its clients', {
-      tags: 'soak',
-    }, async () => {
+    test('when the primary is cut off from the other nodes, but not from its clients', async () => {
       await underWrites(async (primary) => {
         await cluster.cut(primary);
         await until('its fencing', 60_000, () => !primary.poweredOn);
       });
     });
 
-    test('when the primary hangs, which is killed and started again', { tags: 'soak' }, async () => {
+    test('when the primary hangs, which is killed and started again', async () => {
       await underWrites(async (primary) => {
         const pid = pidOf(primary);
         await primary.exec('kill', '-STOP', pid);
@@ -201,7 +199,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       await holdfast('resource cleanup mongo');
     });
 
-    test('when a member is wiped, which synchronizes again', { tags: 'soak' }, async () => {
+    test('when a member is wiped, which synchronizes again', async () => {
       await underWrites(async (primary) => {
         await standby(primary);
         rmSync(dataOf(primary), { recursive: true });
@@ -210,9 +208,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       });
     });
 
-    test('in maintenance mode and across a restart of the daemons, with the same processes', {
-      tags: 'soak',
-    }, async () => {
+    test('in maintenance mode and across a restart of the daemons, with the same processes', async () => {
       await underWrites(async () => {
         const pids = cluster.machines.map(pidOf);
         await holdfast('maintenance on');
@@ -230,9 +226,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       });
     });
 
-    test('when no node has its data mounted: the members stop one at a time, and no second set is initiated', {
-      tags: 'soak',
-    }, async () => {
+    test('when no node has its data mounted: the members stop one at a time, and no second set is initiated', async () => {
       await underWrites(async () => {
         const [first = 0, second = 0, third = 0] = await stopAll();
         expect(Math.min(second - first, third - second)).toBeGreaterThan(3000);
@@ -256,7 +250,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       await prints('configure show', /replication-of-mongo="?initiated=true/);
     });
 
-    test('when a member is removed and an empty node is added, both by hand', { tags: 'soak' }, async () => {
+    test('when a member is removed and an empty node is added, both by hand', async () => {
       await underWrites(async (primary) => {
         const [node = primary] = othersThan(primary);
         const host = `${node.name}:27017`;
@@ -281,9 +275,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     });
   });
 
-  test('is initiated again, once, when all nodes are empty and the record is deleted', {
-    tags: 'soak',
-  }, async () => {
+  test('is initiated again, once, when all nodes are empty and the record is deleted', async () => {
     await stopAll();
     for (const machine of cluster.machines) rmSync(dataOf(machine), { recursive: true });
     await holdfast('resource start mongo --wait 0');

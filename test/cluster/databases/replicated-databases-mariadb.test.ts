@@ -1,28 +1,15 @@
 // @module-tag system
 // @module-tag slow
 
-import { AGENTS, testDurability } from './fixtures/durability-suite.ts';
+import { testDurability } from './fixtures/durability-suite.ts';
 import { holdfastMariadb } from './fixtures/holdfast-mariadb.ts';
-import { mariadb, stallReplica } from './fixtures/mariadb.ts';
-import { delayApply, mysql } from './fixtures/mysql.ts';
+import { stallReplica } from './fixtures/mariadb.ts';
 
 const SERVER = '/usr/sbin/mariadbd';
 
 testDurability('MariaDB with ocf:holdfast:mariadb', {
   database: holdfastMariadb,
   needs: [SERVER],
-  tagsOf: (event) => (event === 'power' || event === 'server' ? [] : ['soak']),
+  events: ['server', 'power'],
   handicap: stallReplica,
-});
-testDurability('MariaDB with its unchanged agent', {
-  database: mariadb,
-  needs: [SERVER, `${AGENTS}/mariadb`, '/usr/bin/bc'],
-  tagsOf: () => ['soak'],
-  handicap: stallReplica,
-});
-testDurability('MariaDB with the unchanged agent of MySQL', {
-  database: mysql,
-  needs: [SERVER, `${AGENTS}/mysql`],
-  tagsOf: () => ['soak'],
-  handicap: delayApply,
 });

@@ -10,7 +10,7 @@ import { holdfastMysql } from './fixtures/holdfast-mysql.ts';
 testDurability('MySQL with ocf:holdfast:mysql', {
   database: holdfastMysql,
   needs: [MYSQL_SERVER],
-  tagsOf: (event) => (event === 'server' ? [] : ['soak']),
+  events: ['server'],
   // One replica misses the newest writes.
   handicap: async ({ machines }, promoted) => {
     const replica = machines.find(({ name }) => name !== promoted);

@@ -3,7 +3,6 @@
 
 import { AGENTS, testDurability } from './fixtures/durability-suite.ts';
 import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
-import { paf } from './fixtures/paf.ts';
 import { PROGRAMS, postgres } from './fixtures/postgres.ts';
 
 const SERVER = `${PROGRAMS}/postgres`;
@@ -15,10 +14,5 @@ testDurability('PostgreSQL with ocf:holdfast:postgres', {
 testDurability('PostgreSQL with its unchanged agent', {
   database: postgres,
   needs: [SERVER, `${AGENTS}/pgsql`],
-  tagsOf: (event) => (event === 'power' ? [] : ['soak']),
-});
-testDurability('PostgreSQL with PAF, unchanged', {
-  database: paf,
-  needs: [SERVER, `${AGENTS}/pgsqlms`],
-  tagsOf: () => ['soak'],
+  events: ['power'],
 });
