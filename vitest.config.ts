@@ -77,6 +77,10 @@ export default defineConfig({
         name: 'exclusive',
         description: 'Runs alone: it loads all CPUs, tolerates no stall or builds the package.',
       },
+      {
+        name: 'load',
+        description: 'Depends on the speed of the core, so equal traces do not keep its result.',
+      },
       { name: 'slow', description: 'Starts first, so that all workers stay busy to the end.' },
       {
         name: 'recorded',

@@ -27,7 +27,7 @@ export const SUBJECTS = {
     programs: { systemd: debianVersion('systemd') },
   },
   services: {
-    tests: ['test/cluster/systemd/debian-services.test.ts', '--tagsFilter=!soak'],
+    tests: ['test/cluster/systemd/debian-services.test.ts', '-t', '^(?!.*further)'],
     programs: { systemd: debianVersion('systemd'), nginx: debianVersion('nginx') },
   },
   agents: {

@@ -1,4 +1,5 @@
 // @module-tag soak
+// @module-tag load
 
 import { Scenario } from '@holdfast/simulator';
 import { expect, it } from 'vitest';

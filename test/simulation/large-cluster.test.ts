@@ -1,4 +1,5 @@
 // @module-tag system
+// @module-tag load
 
 import type { ApiResponse, MemberVoteAnswer } from '@holdfast/protocol';
 import { runSeed, Scenario } from '@holdfast/simulator';

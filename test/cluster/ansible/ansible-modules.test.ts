@@ -186,7 +186,7 @@ describe.skipIf(missing)("Ansible's modules for pcs", () => {
     expect((await pcs('stonith history')).out).toBe('0 events found\n');
   });
 
-  test('community.general changes nothing in check mode or in a second run', { tags: 'soak' }, (context) => {
+  test('community.general changes nothing in check mode or in a second run', (context) => {
     context.skip(ANSIBLE === undefined, 'HOLDFAST_ANSIBLE is not set');
     const playbook = join(import.meta.dirname, 'community-general.yml');
     const settings = { ANSIBLE_HOME: cluster.directory, ANSIBLE_PIPELINING: 'true', LC_ALL: 'C.UTF-8' };

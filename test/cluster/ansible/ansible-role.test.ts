@@ -81,7 +81,7 @@ describe.skipIf(reason)('the Ansible role on fresh hosts with systemd', () => {
 
   afterAll(() => cluster.close());
 
-  test('check mode reports the fresh hosts and installs nothing', { tags: 'soak' }, async () => {
+  test('check mode reports the fresh hosts and installs nothing', async () => {
     expect(await expectChanges(['m1', 'm2'], '--check')).toContain('m2 would become a node of cluster shop');
     await m1.type('! command -v holdfast');
   });
@@ -102,7 +102,7 @@ describe.skipIf(reason)('the Ansible role on fresh hosts with systemd', () => {
     expect(await m2.type('holdfast configure show')).toContain('priority=7');
   });
 
-  describe('later', { tags: 'soak' }, () => {
+  describe('later', () => {
     test('a run removes the drift, and an invalid configuration fails with its reason', async () => {
       await expectChanges(['m1']);
       await expectChanges([], '--check');

@@ -1,5 +1,6 @@
 // @module-tag soak
 // @module-tag slow
+// @module-tag load
 
 import { readFileSync } from 'node:fs';
 import type { ConfigurationChange, HoldfastError } from '@holdfast/model';

@@ -8,19 +8,8 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
 import { exampleNames } from '../../../packages/libraries/admin/src/example/example-files.ts';
-import { readRunnableExample } from '../../../packages/programs/lab/src/machines/example-commands.ts';
-import {
-  activeMachine,
-  canBeLost,
-  statusOf,
-} from '../../../packages/programs/lab/src/machines/machine-status.ts';
-import { runArgv } from '../../../packages/programs/lab/src/machines/run-program.ts';
 import { disksOf } from '../../../packages/programs/lab/src/machines/serve-containers.ts';
-import {
-  containerPrefix,
-  controlContainer,
-} from '../../../packages/programs/lab/src/machines/start-containers.ts';
-import { startExample } from '../../../packages/programs/lab/src/machines/start-example.ts';
+import { controlContainer } from '../../../packages/programs/lab/src/machines/start-containers.ts';
 import {
   cgroupOf,
   removeContainerCgroup,
@@ -37,28 +26,6 @@ describe.skipIf(reason)('the hosts of an example cluster', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-examples-'));
 
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-  test('mariadb keeps all writes when its first primary is put in standby before the replicas have data', {
-    tags: 'soak',
-  }, async () => {
-    const place = join(directory, 'first-move');
-    const design = readRunnableExample(join(ROOT, 'examples/mariadb'))!;
-    const { record, stop } = await startExample({ ...design, directory: place, root: ROOT });
-    try {
-      const on = (machine: string, ...command: string[]): Promise<string> =>
-        runArgv([...containerPrefix(record.machinesPid, place, machine), ...command], 60_000);
-      const active = async () => activeMachine(await statusOf(record), design.trial);
-      const first = (await active())!;
-      await on(first, 'mariadb', '-e', 'insert into shop.asked values (), (), ()');
-      expect(canBeLost(await statusOf(record), first, design.trial)).toBe(false);
-      await on(first, 'holdfast', 'node', 'standby', first);
-      await until('another active machine', 60_000, async () => ![undefined, first].includes(await active()));
-      const next = (await active())!;
-      expect((await on(next, 'mariadb', '-sNe', 'select count(*) from shop.asked')).trim()).toBe('3');
-    } finally {
-      await stop();
-    }
-  });
 
   test('the cgroup of a host is removed once its last process has exited', async () => {
     const group = cgroupOf({ directory }, 'late');

@@ -1,5 +1,6 @@
 // @module-tag system
 // @module-tag exclusive
+// @module-tag load
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -83,9 +83,7 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
       await cluster.close();
     });
 
-    test('interrupt nothing while all refuse writes, name the cause, and recover', {
-      tags: 'soak',
-    }, async () => {
+    test('interrupt nothing while all refuse writes, name the cause, and recover', async () => {
       const before = await holder();
       await onDisks('chattr -R +i "$0/store"');
       await until('the warnings', 60_000, async () => (await warnedOf('DISK_STALLED')) === NAMES.join());
@@ -99,7 +97,7 @@ describe.skipIf(reason).each(['watchdogs', 'a fence device'])(
       await expectUndisturbed(before);
     });
 
-    test('carry a failover and a boot while all are full', { tags: hasWatchdogs ? 'soak' : [] }, async () => {
+    test('carry a failover and a boot while all are full', async () => {
       const before = await holder();
       await until('the warnings', 60_000, async () => {
         await onDisks(FILL);

@@ -1,5 +1,6 @@
 // @module-tag soak
 // @module-tag scalable
+// @module-tag load
 
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,5 @@
+// @module-tag soak
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -6,7 +8,7 @@ import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopba
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';
 
-describe('an outage of the whole cluster', { tags: 'soak' }, () => {
+describe('an outage of the whole cluster', () => {
   let cluster: LoopbackCluster;
   let client: ControlClient;
 

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 // @module-tag exclusive
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -169,7 +169,7 @@ describe.skipIf(reason)("Debian's services on two hosts at the default timing", 
   }
 
   describe.each(COMMON_SERVICES)('$unit', survey);
-  describe('further', { tags: 'soak' }, () => {
+  describe('further', () => {
     describe.each(FURTHER_SERVICES)('$unit', survey);
   });
 });

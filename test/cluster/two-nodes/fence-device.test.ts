@@ -1,6 +1,6 @@
 // @module-tag system
 // @module-tag slow
 
-import { testTwoMachines } from './suite.ts';
+import { IS_COMMON, testTwoMachines } from './suite.ts';
 
-testTwoMachines('fence devices', (event) => (event === 'a fence device that takes 20000 ms' ? ['soak'] : []));
+testTwoMachines('fence devices', IS_COMMON.fenceDevices);

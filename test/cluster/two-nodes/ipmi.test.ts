@@ -101,7 +101,7 @@ describe.skipIf(reason)('two nodes with BMCs and the unchanged fence_ipmilan', (
     expect(servedBy()).toEqual([active.name]);
   });
 
-  test('`node fence` breaks a tie in maintenance', { tags: 'soak' }, async () => {
+  test('`node fence` breaks a tie in maintenance', async () => {
     const { cluster, active, idle, servedBy, switchedOff, awaitReturn } = await openPair();
     await active.holdfast('maintenance on');
     await cluster.cut(idle);

@@ -1,8 +1,6 @@
 // @module-tag system
 // @module-tag slow
 
-import { testTwoMachines } from './suite.ts';
+import { IS_COMMON, testTwoMachines } from './suite.ts';
 
-testTwoMachines('watchdogs and an S3 tiebreaker', (event) =>
-  event === 'the active node crashes' ? [] : ['soak'],
-);
+testTwoMachines('watchdogs and an S3 tiebreaker', IS_COMMON.object);

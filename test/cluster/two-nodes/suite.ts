@@ -110,12 +110,28 @@ async function testFencing(cluster: NamespaceCluster, { runner, idle }: EventCon
 const reason = namespacesSkipReason();
 if (reason) console.warn(`two nodes: skipped, ${reason}`);
 
+const OTHER_CASES = 'other cases';
+
+/** What the system tier runs of a setup, where the soak tier runs the rest. */
+export const IS_COMMON = {
+  fenceDevices: (event: string) => event !== 'a fence device that takes 20000 ms',
+  object: (event: string) => ['the active node crashes', OTHER_CASES].includes(event),
+  /** The events in which this setup differs most from fence devices alone. */
+  witness: (event: string) =>
+    [
+      'the active node crashes',
+      'the link is cut',
+      'both nodes lose power, and one returns',
+      OTHER_CASES,
+    ].includes(event),
+};
+
 /**
- * Defines a test for every event of the document.
+ * Defines tests for the events of the document.
  * @param setup a column of its event table
- * @param tagsOf returns the test tags of an event
+ * @param takes selects the events; `OTHER_CASES` stands for the tests that are no row of the table
  */
-export function testTwoMachines(setup: string, tagsOf: (event: string) => string[] = () => []): void {
+export function testTwoMachines(setup: string, takes: (event: string) => boolean = () => true): void {
   describe.skipIf(reason)(`two nodes with ${setup}`, () => {
     const cluster = new NamespaceCluster();
     const seconds: string[] = [];
@@ -203,8 +219,8 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
       expect(await left.holdfast('audit')).toContain('seen by Ann');
     }
 
-    for (const { 0: event = '', [column]: claim = '' } of documented)
-      test(`${event}: ${claim}`, { tags: tagsOf(event) }, async () => {
+    for (const { 0: event = '', [column]: claim = '' } of documented.filter(([event = '']) => takes(event)))
+      test(`${event}: ${claim}`, async () => {
         const { happen, repair, mayReset, maxResets = 1 } = TWO_MACHINE_EVENTS[event]!;
         const now = await eventContext();
         const observer = cluster.observer!;
@@ -231,10 +247,8 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
       });
 
     if (setup === 'fence devices')
-      for (const delayMs of [100, 20_000])
-        test(`only one of the two nodes is fenced, with a fence device that takes ${delayMs} ms`, {
-          tags: tagsOf(`a fence device that takes ${delayMs} ms`),
-        }, async () => {
+      for (const delayMs of [100, 20_000].filter((ms) => takes(`a fence device that takes ${ms} ms`)))
+        test(`only one of the two nodes is fenced, with a fence device that takes ${delayMs} ms`, async () => {
           const { runner, idle } = await eventContext();
           cluster.power.delayMs = delayMs;
           const orders = () => cluster.power.executed.filter(({ atMs }) => atMs > beganMs);
@@ -253,6 +267,8 @@ export function testTwoMachines(setup: string, tagsOf: (event: string) => string
           expect(orders().map(({ machine }) => machine)).toEqual([idle.name]);
           expect(viewSince(cluster.observer!, beganMs)).toMatchObject({ servedBy: [runner.name], awayMs: 0 });
         });
+
+    if (!takes(OTHER_CASES)) return;
 
     if (setup === OBJECT)
       test('cluster tiebreaker shows the object store and its role, and no warning demands fencing', async () => {

@@ -1,9 +1,6 @@
 // @module-tag system
 // @module-tag slow
 
-import { testTwoMachines } from './suite.ts';
+import { IS_COMMON, testTwoMachines } from './suite.ts';
 
-/** The events in which this setup differs most from fence devices alone. */
-const DISTINCTIVE = ['the active node crashes', 'the link is cut', 'both nodes lose power, and one returns'];
-
-testTwoMachines('fence devices and a witness', (event) => (DISTINCTIVE.includes(event) ? [] : ['soak']));
+testTwoMachines('fence devices and a witness', IS_COMMON.witness);

@@ -10,7 +10,7 @@ const SCRIPT = fileURLToPath(new URL('./run-reverts.ts', import.meta.url));
 const SCRIPTED = fileURLToPath(new URL('./run-scripted-reverts.ts', import.meta.url));
 
 // These are also the mutation tests of the checkers of the operator mode: S1-ticket, L6, L7 and L8.
-it('the operator mode detects the revert of each safety fix', { timeout: 1_500_000 }, () => {
+it('the operator mode detects the revert of each safety fix', () => {
   const run = spawnSync(process.execPath, ['--conditions=source', SCRIPT, '--recorded'], {
     encoding: 'utf8',
   });

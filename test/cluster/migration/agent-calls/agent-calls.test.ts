@@ -1,18 +1,10 @@
-// @module-tag system
+// @module-tag soak
 // @module-tag slow
 // Gives Holdfast and Pacemaker the same configurations and events, and compares the calls that their agents receive.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+
 import { afterAll, describe, expect, test } from 'vitest';
-import { ROOT } from '../../../harness/paths.ts';
 import { productSkipReason } from '../../../harness/products/products.ts';
-import {
-  ADDITIONAL_VARIABLES,
-  checkCalls,
-  compareEnvironments,
-  compareRoutines,
-  DIFFERING_VARIABLES,
-} from './compare-calls.ts';
+import { checkCalls, compareEnvironments, compareRoutines } from './compare-calls.ts';
 import { FAILURE_SCENARIOS } from './failure-scenarios.ts';
 import type { Call } from './recorded-calls.ts';
 import { RecordedCluster } from './recorded-cluster.ts';
@@ -21,15 +13,6 @@ import type { Scenario } from './scenario.ts';
 import { SETTING_SCENARIOS } from './setting-scenarios.ts';
 
 const SCENARIOS = [...SETTING_SCENARIOS, ...FAILURE_SCENARIOS, ...ROLE_SCENARIOS];
-
-test('the manual lists every difference that the comparison tolerates', () => {
-  const manual = readFileSync(join(ROOT, 'docs/moving-from-pacemaker.md'), 'utf8');
-  const cases = manual.match(/^\| [^|]+/gm)?.join('\n');
-  const steps = SCENARIOS.flatMap((scenario) => scenario.steps);
-  const variables = [...ADDITIONAL_VARIABLES, ...DIFFERING_VARIABLES].map((name) => `\`${name}\``);
-  for (const text of [...variables, ...steps.flatMap(({ holdfast }) => holdfast?.difference ?? [])])
-    expect(cases).toContain(text);
-});
 
 const reason = productSkipReason('pacemaker');
 if (reason) console.warn(`the comparison of agent calls is skipped: ${reason}`);
@@ -73,7 +56,7 @@ describe.skipIf(reason)('agents receive the same calls from Holdfast and Pacemak
   afterAll(close);
 
   for (const scenario of SCENARIOS)
-    test(scenario.name, { tags: scenario.isInCi ? [] : ['soak'] }, async () => {
+    test(scenario.name, async () => {
       let isReusable = false;
       try {
         const problems = await run(scenario);

@@ -20,7 +20,6 @@ const evict = (id: string) => `crm_resource --ban --resource ${id} --node m1`;
 export const ROLE_SCENARIOS: readonly Scenario[] = [
   {
     name: 'a promotion and a switchover notify all instances',
-    isInCi: true,
     steps: [
       { configure: pair('db', 'notify=true'), calls: [onBoth('start db'), onBoth('post-start db')] },
       {

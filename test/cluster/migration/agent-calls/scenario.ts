@@ -24,8 +24,6 @@ export interface Step {
 
 export interface Scenario {
   readonly name: string;
-  /** Whether it is among the few that run in the system tier. */
-  readonly isInCi?: true;
   /** Whether the clusters are unfit for another scenario afterwards. */
   readonly leavesDamage?: true;
   /** The number of nodes, if not three. Such a scenario must set `leavesDamage`. */

@@ -16,7 +16,6 @@ location device-on-m2 device rule -inf: #uname ne m2`;
 export const SETTING_SCENARIOS: readonly Scenario[] = [
   {
     name: 'a group starts in order and stops in reverse order',
-    isInCi: true,
     steps: [
       { configure: `${GROUP}group stack disk app`, calls: ['start disk@m1', 'start app@m1'] },
       {
@@ -27,7 +26,6 @@ export const SETTING_SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'the start-delay of a monitor lets a service warm up',
-    isInCi: true,
     steps: [
       {
         configure: service('warm', 'params warmup=3', 'op monitor interval=1s timeout=20s start-delay=4s'),
@@ -137,7 +135,6 @@ ${service('limited')}location limited-on-m3 limited 300: m3`,
   },
   {
     name: 'a reloadable parameter is reloaded',
-    isInCi: true,
     steps: [
       { configure: service('tuned', 'params level=1'), calls: ['start tuned@m1'] },
       { configure: service('tuned', 'params level=2'), calls: ['reload-agent tuned@m1'] },
@@ -160,7 +157,6 @@ ${service('limited')}location limited-on-m3 limited 300: m3`,
   },
   {
     name: 'a dampened attribute moves a resource only when it lasts',
-    isInCi: true,
     steps: [
       {
         configure: `${service('pinged')}location needs-uplink pinged rule -inf: uplink eq down`,

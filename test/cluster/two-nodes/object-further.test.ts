@@ -1,0 +1,6 @@
+// @module-tag soak
+// @module-tag slow
+
+import { IS_COMMON, testTwoMachines } from './suite.ts';
+
+testTwoMachines('watchdogs and an S3 tiebreaker', (event) => !IS_COMMON.object(event));

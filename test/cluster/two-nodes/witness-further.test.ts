@@ -1,0 +1,6 @@
+// @module-tag soak
+// @module-tag slow
+
+import { IS_COMMON, testTwoMachines } from './suite.ts';
+
+testTwoMachines('fence devices and a witness', (event) => !IS_COMMON.witness(event));

@@ -1,0 +1,76 @@
+// @module-tag soak
+// @module-tag exclusive
+// It builds a release.
+
+import { existsSync } from 'node:fs';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { ROOT } from '../../harness/paths.ts';
+import { DatabaseCluster } from '../databases/fixtures/database-cluster.ts';
+import { holdfastMariadb } from '../databases/fixtures/holdfast-mariadb.ts';
+import { holdfastPostgres } from '../databases/fixtures/holdfast-postgres.ts';
+import { PROGRAMS } from '../databases/fixtures/postgres.ts';
+import { WriteObserver } from '../databases/fixtures/write-observer.ts';
+import { FIRST, reason, restartWith, testRollingUpgrade, testUpgradeOfPair } from './mixed-suite.ts';
+import { buildReleased, LAST_RELEASE as LAST } from './released-version.ts';
+
+// Without timing in its settings, a new daemon must not use its own default beside released ones.
+testRollingUpgrade('default', { detectionTimeoutMs: undefined });
+testUpgradeOfPair(FIRST);
+
+const DATABASES = [
+  { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres` },
+  { name: 'MariaDB', database: holdfastMariadb, server: '/usr/sbin/mariadbd' },
+];
+
+for (const { name, database, server } of DATABASES) {
+  const skipReason = reason ?? (existsSync(server) ? undefined : `${server} is not installed`);
+  if (skipReason) console.warn(`an upgrade with ${name}: skipped, ${skipReason}`);
+
+  describe.skipIf(skipReason)(`replicated ${name} under the released version`, () => {
+    const databases = new DatabaseCluster(database);
+    const { cluster } = databases;
+    let observer: WriteObserver;
+
+    beforeAll(async () => {
+      await databases.open({}, buildReleased(LAST));
+      observer = new WriteObserver(cluster.machines, database);
+      return () => observer.stop();
+    });
+
+    afterAll(() => databases.close());
+
+    afterEach((context) => {
+      if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
+    });
+
+    /** Takes a step while clients write, and returns the node of the primary afterwards. */
+    async function underLoad(step: () => Promise<unknown>): Promise<string> {
+      const { lost } = await databases.underWriteLoad(async () => {
+        await step();
+        await cluster.settled();
+        await databases.ready();
+      });
+      expect(lost).toEqual([]);
+      return databases.ready();
+    }
+
+    const install = (node: string, root: string) => underLoad(() => restartWith(cluster.machine(node), root));
+
+    test('keeps every acknowledged write through a rolling upgrade that includes one rollback', async () => {
+      const first = await databases.ready();
+      expect(await install(first, ROOT)).not.toBe(first);
+      // The new version takes over from the old one, and hands back to it in the rollback.
+      expect(await underLoad(() => cluster.machine(first).holdfast(`db switchover --to ${first}`))).toBe(
+        first,
+      );
+      const last = await install(first, buildReleased(LAST));
+      expect(last).not.toBe(first);
+      for (const { name: node } of cluster.machines) if (node !== last) await install(node, ROOT);
+      expect(await install(last, ROOT)).not.toBe(last);
+
+      expect(observer.answers).toBeGreaterThan(0);
+      expect(observer.overlaps()).toEqual([]);
+      expect([(await cluster.status()).failures, cluster.power.executed]).toEqual([[], []]);
+    });
+  });
+}
