@@ -1,8 +1,7 @@
 // Entry point of the npm scripts. Installs and builds as needed, then runs on the pinned Node.js.
 import { spawn, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join } from 'node:path';
 import { packageAll } from './package.mjs';
 import { buildRelease, planRelease } from './release.mjs';
 import {
@@ -17,9 +16,9 @@ import {
 } from './setup.mjs';
 import { buildSite } from './site/build-site.mjs';
 import { beginRun } from './test-log.mjs';
-import { runPhases, VITEST } from './test-phases.mjs';
+import { VITEST } from './test-phases.mjs';
 import { writeTestRecord } from './test-record.mjs';
-import { summarize } from './test-results.mjs';
+import { planOutstanding, runTier } from './test-runs.mjs';
 import { listTestFiles, phasesOf, SEEDS } from './test-tiers.mjs';
 
 const DEV_PROGRAM = join(ROOT, 'packages/cli/dist/bundle/holdfast-dev.mjs');
@@ -35,6 +34,7 @@ const COMMANDS = {
   'test:seeds': seeds,
   'test:traces': traces,
   'test:versions': versions,
+  'test:outstanding': outstanding,
   'test:record': writeTestRecord,
   vt,
   build,
@@ -136,10 +136,10 @@ async function versions(selection) {
  * @param {string[]} selection selects test files: from all of them for `npm test`, otherwise from those of the tier
  */
 async function test(tier, selection) {
+  const log = beginRun();
   await build();
   if (tier === 'quick' && selection.length > 0) return runOrExit(PINNED_NODE, [VITEST, 'run', ...selection]);
   if (tier === 'quick') checkTests();
-  const seed = Number(process.env.HOLDFAST_SEED ?? randomInt(1_000_000));
   const selected = listTestFiles(ROOT).filter(
     ({ path }) => selection.length === 0 || selection.some((part) => path.includes(part)),
   );
@@ -148,27 +148,25 @@ async function test(tier, selection) {
     say(`no ${tier} test file matches "${selection.join(' ')}"`);
     process.exit(64);
   }
-  if (tier === 'soak') say(`the seed is ${seed}; set HOLDFAST_SEED=${seed} to repeat this run`);
-  const log = beginRun();
-  const { results, broken } = await runPhases(phases, { tier, seed });
-  const rules = {
-    root: ROOT,
-    tier,
-    isStrict: process.env.HOLDFAST_STRICT_SKIPS === '1',
-    hasRecordedCases: existsSync(
-      resolve(ROOT, process.env.HOLDFAST_SHARED ?? '../shared', 'scheduler-cases'),
-    ),
-  };
-  const files = results.map((each) => ({ path: relative(ROOT, each.name), ...summarize([each], rules) }));
-  const { passed, failures, skips } = summarize(results, rules);
-  const isBroken = broken && failures.length === 0;
-  log({ tier, seed, isBroken, files });
-  // Skips and failures are repeated at the end so that they survive truncation of the output to its last lines.
-  for (const line of skips) say(`skipped: ${line}`);
-  for (const line of failures) say(`failed: ${line}`);
-  if (isBroken) say('failed: vitest reported an error outside the tests');
-  process.stdout.write(`${passed} passed, ${failures.length} failed, ${skips.length} skipped\n`);
-  process.exitCode = broken || failures.length > 0 ? 1 : 0;
+  if (!(await runTier(tier, phases, { log }))) process.exitCode = 1;
+}
+
+/**
+ * Runs the test files that have no valid result.
+ * @param {string[]} argv
+ */
+async function outstanding(argv) {
+  const plan = planOutstanding(argv);
+  if (argv.includes('--list')) return;
+  for (const { tier, phases } of plan) {
+    const log = beginRun();
+    await build();
+    if (tier === 'quick') checkTests();
+    if (!(await runTier(tier, phases, { log }))) process.exitCode = 1;
+  }
+  if (plan.length === 0) return;
+  // A skipped test, or a change during the run, leaves a file without a valid result.
+  if (planOutstanding(argv).length > 0) process.exitCode = 1;
 }
 
 /**

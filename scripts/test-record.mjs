@@ -5,12 +5,12 @@ import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { PINNED_NODE, ROOT, say } from './setup.mjs';
 import { LOG, loggedRuns } from './test-log.mjs';
-import { isAllowedSkip } from './test-results.mjs';
-import { SYSTEMS } from './test-systems.mjs';
+import { SUBJECTS, SYSTEMS } from './test-systems.mjs';
 import { listTestFiles, phasesOf, SEEDS, TIERS } from './test-tiers.mjs';
+import { resultOf, validityIn } from './test-validity.mjs';
 
 /**
- * @typedef {import('./test-log.mjs').LoggedRun & { isFinal: boolean }} Run `isFinal`: it had today's product code
+ * @typedef {import('./test-log.mjs').LoggedRun} Run
  * @typedef {Record<string, string[]>} Tiers the test files of each tier
  */
 
@@ -42,28 +42,30 @@ const table = (header, rows) =>
     .map((cells) => `| ${cells.map((cell) => cell.toLocaleString('en')).join(' | ')} |`)
     .join('\n');
 
-/** Exits with 1 unless every test file, every system and the full number of seeds have passed on the present product code. */
+/** Exits with 1 unless every test file, every system and the full number of seeds have a valid pass. */
 export function writeTestRecord() {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-  const logged = loggedRuns().filter(({ isModified }) => !isModified);
+  const logged = loggedRuns();
+  const files = listTestFiles(ROOT);
+  const isValid = validityIn(ROOT, logged);
+  /** @type {(run: Run) => boolean} */
+  const holds = (run) => {
+    const entries = entriesOf(run, files);
+    return entries.length > 0 && entries.every((entry) => isValid(run, entry));
+  };
   const commits = [...new Set(logged.map(({ commit }) => commit))].filter((commit) =>
     outputOf('git', 'show', `${commit}:package.json`).includes(`"version": "${version}"`),
   );
-  const final = commits.filter(
-    (commit) => spawnSync('git', ['diff', '--quiet', commit, '--', ...PRODUCT], { cwd: ROOT }).status === 0,
-  );
-  const runs = logged
-    .filter(({ commit }) => commits.includes(commit))
-    .map((run) => ({ ...run, isFinal: final.includes(run.commit) }));
+  // An experiment that was never committed says nothing about this version.
+  const runs = logged.filter((run) => holds(run) || (!run.isModified && commits.includes(run.commit)));
   if (runs.length === 0) {
-    say(`${LOG} has no run of ${version} without uncommitted changes; ${PAGE} is unchanged`);
+    say(`${LOG} has no run of ${version}; ${PAGE} is unchanged`);
     process.exit(1);
   }
-  const files = listTestFiles(ROOT);
   const tiers = Object.fromEntries(
     TIERS.map((tier) => [tier, phasesOf(tier, files).flatMap(({ paths }) => paths)]),
   );
-  const [record, systems] = [recordOf(runs, tiers), systemsOf(runs)];
+  const [record, systems] = [recordOf(runs, holds, tiers), systemsOf(runs, holds)];
   const isComplete = record.isComplete && systems.isComplete;
   const commit = outputOf('git', 'log', '-1', '--format=%h', '--', ...PRODUCT);
   const parts = [
@@ -77,46 +79,42 @@ export function writeTestRecord() {
     join(ROOT, PAGE),
     page.replace(/(?<=<!-- Written by .* -->\n)[\s\S]*(?=<!-- End)/, () => `\n${parts.join('\n\n')}\n\n`),
   );
-  say(
-    `wrote ${PAGE}${isComplete ? '' : '; some tiers, systems or seeds have not passed on the present product code'}`,
-  );
+  say(`wrote ${PAGE}${isComplete ? '' : '; some tiers, systems or seeds have no valid pass'}`);
   process.exitCode = isComplete ? 0 : 1;
 }
 
-/** @type {(runs: Run[], tiers: Tiers, seeds?: Record<string, number>) => { text: string, isComplete: boolean }} */
-export function recordOf(runs, tiers, seeds = SEEDS) {
-  const parts = [tiersOf(runs, tiers), seedsOf(runs, seeds)];
+/**
+ * Returns the tests and scripts that a run has executed.
+ * @type {(run: Run, files: { path: string }[]) => string[]}
+ */
+function entriesOf(run, files) {
+  if ('tier' in run) return run.files.map(({ path }) => path);
+  if ('campaign' in run) return ['test/simulation/run-seeds.ts'];
+  if (!('subject' in run)) return [];
+  const words = SUBJECTS[run.subject]?.tests ?? [];
+  const tests = files.map(({ path }) => path).filter((path) => words.some((word) => path.startsWith(word)));
+  return ['test/versions/run.ts', ...tests];
+}
+
+/**
+ * @param {Run[]} runs
+ * @param {(run: Run) => boolean} holds whether a run is still valid
+ * @param {Tiers} tiers
+ * @param {Record<string, number>} seeds
+ */
+export function recordOf(runs, holds, tiers, seeds = SEEDS) {
+  const parts = [tiersOf(runs, holds, tiers), seedsOf(runs, holds, seeds)];
   return {
     text: parts.map(({ text }) => text).join('\n\n'),
     isComplete: parts.every(({ isComplete }) => isComplete),
   };
 }
 
-/** @type {(runs: Run[], tier: string, path: string) => { state: string, passed: number, skipped: number, remark: string }} */
-function resultOf(runs, tier, path) {
-  const attempts = runs.flatMap((run) => {
-    if (!('tier' in run) || run.tier !== tier) return [];
-    const own = run.files.filter((file) => file.path === path);
-    return own.map((file) => ({ ...run, ...file, hasFailed: run.isBroken || file.failures.length > 0 }));
-  });
-  const last = attempts.findLast(({ isFinal }) => isFinal) ?? attempts.at(-1);
-  if (!last) return { state: 'not run', passed: 0, skipped: 0, remark: '' };
-  const counts = { passed: last.passed, skipped: last.skips.length };
-  if (last.hasFailed) return { ...counts, state: 'failed', remark: 'failed' };
-  if (!last.skips.every(isAllowedSkip))
-    return { ...counts, state: 'not run', remark: 'skipped tests that must run' };
-  const isRepeated = attempts.some(
-    ({ hasFailed, isFinal, commit }) => hasFailed && (isFinal || commit === last.commit),
-  );
-  const remark = isRepeated ? 'passed after it had failed on the same product code' : '';
-  return { ...counts, state: last.isFinal ? 'passed' : 'passed on earlier code', remark };
-}
-
-/** @type {typeof recordOf} */
-function tiersOf(runs, tiers) {
+/** @type {(runs: Run[], holds: (run: Run) => boolean, tiers: Tiers) => { text: string, isComplete: boolean }} */
+function tiersOf(runs, holds, tiers) {
   const states = ['passed', 'passed on earlier code', 'failed', 'not run'];
   const results = Object.entries(tiers).flatMap(([tier, paths]) =>
-    paths.map((path) => ({ tier, path, ...resultOf(runs, tier, path) })),
+    paths.map((path) => ({ tier, path, ...resultOf(runs, { tier, path }, holds) })),
   );
   const rows = Object.keys(tiers).map((tier) => {
     const own = results.filter((each) => each.tier === tier);
@@ -129,7 +127,7 @@ function tiersOf(runs, tiers) {
       sum(own.map(({ skipped }) => skipped)),
     ];
   });
-  const seeds = new Set(runs.flatMap((run) => ('tier' in run && run.tier === 'soak' ? run.seed : [])));
+  const seeds = new Set(results.flatMap(({ tier, seed }) => (tier === 'soak' ? (seed ?? []) : [])));
   const parts = [
     '## Tiers',
     table(['tier', 'files', ...states, 'tests passed', 'tests skipped'], rows),
@@ -147,14 +145,16 @@ function tiersOf(runs, tiers) {
 
 /**
  * @param {Run[]} runs
+ * @param {(run: Run) => boolean} holds
  * @param {Record<string, number>} wanted the number of seeds of each campaign
  */
-function seedsOf(runs, wanted) {
+function seedsOf(runs, holds, wanted) {
   /** A seed that ran again counts once, with its last result and the mean simulated time of that run. */
   const latest = new Map();
-  for (const run of runs.toSorted((a, b) => Number(a.isFinal) - Number(b.isFinal))) {
-    if (!('campaign' in run)) continue;
-    const { campaign, first, count, failed, simulatedMs, isFinal } = run;
+  const campaigns = runs.flatMap((run) => ('campaign' in run ? [run] : []));
+  for (const run of campaigns.toSorted((a, b) => Number(holds(a)) - Number(holds(b)))) {
+    const { campaign, first, count, failed, simulatedMs } = run;
+    const isFinal = holds(run);
     for (let seed = first; seed < first + count; seed++)
       latest.set(`${campaign} ${seed}`, {
         campaign,
@@ -204,22 +204,23 @@ function rangesOf(seeds) {
 /**
  * Returns the last result of each subject on each system of `npm run test:versions`.
  * @param {Run[]} runs
+ * @param {(run: Run) => boolean} holds
  * @param {Record<string, { subjects: string[] }>} systems
  */
-export function systemsOf(runs, systems = SYSTEMS) {
+export function systemsOf(runs, holds, systems = SYSTEMS) {
   const results = Object.entries(systems).flatMap(([name, { subjects }]) =>
     subjects.map((subject) => {
       const own = runs.flatMap((run) =>
         'system' in run && run.system === name && run.subject === subject ? run : [],
       );
-      const last = own.findLast(({ isFinal }) => isFinal) ?? own.at(-1);
+      const last = own.findLast(holds) ?? own.at(-1);
       if (!last) return { cells: [name, subject, '', 'not run', ''], isComplete: false };
-      const { platform, versions, passed, hasPassed, commit, isFinal } = last;
+      const { platform, versions, passed, hasPassed, commit } = last;
       const isRepeated = own.some((each) => !each.hasPassed && each.commit === commit);
       const result = hasPassed ? `${passed} passed${isRepeated ? ' after a failure' : ''}` : 'failed';
       return {
         cells: [platform, subject, versions.join(', '), result, commit.slice(0, 9)],
-        isComplete: hasPassed && isFinal,
+        isComplete: hasPassed && holds(last),
       };
     }),
   );

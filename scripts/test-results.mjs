@@ -1,4 +1,4 @@
-// Summarizes the JSON reports of vitest, and decides which skipped tests continuous integration accepts.
+// Summarizes the results of vitest, and decides which skipped tests continuous integration accepts.
 import { relative } from 'node:path';
 
 /** The tests that may be skipped in continuous integration: a file, part of the test's name, and the reason. */
@@ -50,7 +50,8 @@ export function isAllowedSkip(skip) {
 
 /**
  * @typedef {{ fullName: string, status: string, tags: string[], failureMessages: string[] | null }} TestResult
- * @typedef {{ name: string, status: string, message: string, assertionResults: TestResult[] }} FileResult
+ * @typedef {{ name: string, status: string, message: string, durationMs: number,
+ *   assertionResults: TestResult[] }} FileResult
  */
 
 /**
@@ -58,11 +59,10 @@ export function isAllowedSkip(skip) {
  * @param {readonly FileResult[]} files
  * @param {object} run
  * @param {string} run.root the root of the repository
- * @param {string} run.tier
  * @param {boolean} run.isStrict whether a skip that is not allowed is a failure
  * @param {boolean} run.hasRecordedCases
  */
-export function summarize(files, { root, tier, isStrict, hasRecordedCases }) {
+export function summarize(files, { root, isStrict, hasRecordedCases }) {
   /** @type {{ passed: number, failures: string[], skips: string[] }} */
   const summary = { passed: 0, failures: [], skips: [] };
   for (const { name, status: fileStatus, message, assertionResults } of files) {
@@ -72,7 +72,8 @@ export function summarize(files, { root, tier, isStrict, hasRecordedCases }) {
       const test = `${file}: ${fullName}`;
       if (status === 'passed') summary.passed += 1;
       else if (status === 'failed') summary.failures.push(`${test}: ${firstLine(failureMessages?.at(-1))}`);
-      else if (tier === 'soak' || !tags.includes('soak')) {
+      else if (status === 'pending') summary.failures.push(`${test}: did not end`);
+      else {
         const reason =
           tags.includes('recorded') && !hasRecordedCases
             ? NO_RECORDED_CASES

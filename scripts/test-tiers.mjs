@@ -5,7 +5,7 @@ import { PACKAGES, PURE_PACKAGES } from './packages.mjs';
 
 /**
  * @typedef {'quick' | 'system' | 'soak' | 'kernel'} Tier
- * @typedef {{ path: string, tags: string[], hasSoakCases: boolean, hasMocks: boolean }} TestFile
+ * @typedef {{ path: string, tags: string[], hasMocks: boolean }} TestFile
  * @typedef {{ name: string, takes: (file: TestFile) => boolean, workers: number, sharesProcess?: boolean,
  *   inBackground?: boolean }} Phase
  */
@@ -109,22 +109,21 @@ export function listTestFiles(root) {
     .map((path) => {
       const text = readFileSync(join(root, path), 'utf8');
       const hasMocks = /^vi\.mock\(/m.test(text);
-      return { path, tags: moduleTagsOf(text), hasSoakCases: text.includes("'soak'"), hasMocks };
+      return { path, tags: moduleTagsOf(text), hasMocks };
     });
 }
 
 /**
- * Returns the phases of a tier in order, each with the paths of its files. The soak tier runs a file with soak cases
- * whole, because its cases may depend on the earlier ones.
+ * Returns the phases of a tier in order, each with the paths of its files.
  * @param {Tier} tier
  * @param {readonly TestFile[]} files
  */
 export function phasesOf(tier, files) {
   const own = files.filter(
-    ({ tags, hasSoakCases }) =>
+    ({ tags }) =>
       tags.includes(tier) ||
       (tier === 'quick' && !TIERS.some((each) => tags.includes(each))) ||
-      (tier === 'soak' && (hasSoakCases || tags.includes('scalable'))),
+      (tier === 'soak' && tags.includes('scalable')),
   );
   return PHASES.map((phase) => ({
     ...phase,

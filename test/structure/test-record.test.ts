@@ -1,40 +1,40 @@
 import { expect, test } from 'vitest';
 import { recordOf, systemsOf } from '../../scripts/test-record.mjs';
 
-const ORIGIN = { commit: 'new', isModified: false, startedAt: '', isFinal: true };
-const EARLIER = { commit: 'old', isFinal: false };
+const ORIGIN = { commit: 'new', isModified: false, startedAt: '' };
+const EARLIER = { commit: 'old' };
 const SEEDS = { ...ORIGIN, campaign: 'faults', first: 10, count: 6, failed: [], simulatedMs: 3_600_000 };
 const TIERS = { soak: ['a'] };
+const holds = ({ commit }: { commit: string }) => commit === 'new';
 
 function run(file: object = {}, more: object = {}) {
-  const files = [{ path: 'a', passed: 2, failures: [], skips: [], ...file }];
-  return { ...ORIGIN, tier: 'soak' as const, seed: 1, isBroken: false, files, ...more };
+  const files = [{ path: 'a', passed: 2, failures: [], skips: [], durationMs: 1, ...file }];
+  return { ...ORIGIN, tier: 'soak' as const, seed: 1, files, ...more };
 }
 
 test.each([
   ['has passed', run(), '1 | 0 | 0 | 0', true],
   ['has passed on earlier code', run({}, EARLIER), '0 | 1 | 0 | 0', false],
   ['has failed', run({ failures: ['x'] }), '0 | 0 | 1 | 0', false],
-  ['ran beside an unhandled error', run({}, { isBroken: true }), '0 | 0 | 1 | 0', false],
   ['has skipped a test', run({ skips: ['x'] }), '0 | 0 | 0 | 1', false],
   ['ran only in another tier', run({}, { tier: 'system' }), '0 | 0 | 0 | 1', false],
 ])('the record of a file that %s', (_, logged, cells, isComplete) => {
-  expect(recordOf([logged, SEEDS], TIERS, { faults: 6 })).toEqual({
+  expect(recordOf([logged, SEEDS], holds, TIERS, { faults: 6 })).toEqual({
     text: expect.stringContaining(`| soak | 1 | ${cells} |`),
     isComplete,
   });
 });
 
 test('a pass does not hide a failure on the same code', () => {
-  expect(recordOf([run({ failures: ['x'] }), run()], TIERS).text).toContain(
+  expect(recordOf([run({ failures: ['x'] }), run()], holds, TIERS).text).toContain(
     '`a` (soak) passed after it had failed',
   );
-  expect(recordOf([run({ failures: ['x'] }, EARLIER), run()], TIERS).text).not.toContain('`a`');
+  expect(recordOf([run({ failures: ['x'] }, EARLIER), run()], holds, TIERS).text).not.toContain('`a`');
 });
 
 test('a seed counts once, and its finding stays until it has run again', () => {
   const found = { ...SEEDS, ...EARLIER, first: 7, failed: [8, 11] };
-  expect(recordOf([run(), found, SEEDS], TIERS, { faults: 6 })).toEqual({
+  expect(recordOf([run(), found, SEEDS], holds, TIERS, { faults: 6 })).toEqual({
     text: expect.stringContaining('| faults | 9 | 3 | 1.5 | 7 to 15 | 8 |'),
     isComplete: false,
   });
@@ -43,7 +43,7 @@ test('a seed counts once, and its finding stays until it has run again', () => {
 test.each<Record<string, number>>([{ faults: 7 }, { faults: 6, operator: 1 }])(
   'six seeds are too few for %o',
   (wanted) => {
-    expect(recordOf([run(), SEEDS], TIERS, wanted).isComplete).toBe(false);
+    expect(recordOf([run(), SEEDS], holds, TIERS, wanted).isComplete).toBe(false);
   },
 );
 
@@ -58,7 +58,7 @@ test.each([
   ['was repeated', [FAILURE, PASS], 'Debian | db | db 1.2 | 4 passed after a failure | new', true],
   ['ran only on another system', [{ ...PASS, system: 'new' }], 'old | db |  | not run | ', false],
 ])('the record of a subject that %s', (_, runs, cells, isComplete) => {
-  expect(systemsOf(runs, { old: { subjects: ['db'] } })).toEqual({
+  expect(systemsOf(runs, holds, { old: { subjects: ['db'] } })).toEqual({
     text: expect.stringContaining(`| ${cells} |`),
     isComplete,
   });

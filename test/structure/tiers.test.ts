@@ -19,10 +19,16 @@ test('no file runs in both `npm test` and `test:system`', () => {
   expect(both.filter((file, at) => both.indexOf(file) !== at)).toEqual([]);
 });
 
-test('the soak tier runs every file that has a soak case, and no shared suite hides one', () => {
-  const tagged = sources.filter(({ text }) => text.includes("'soak'")).map(({ path }) => path);
-  expect(tagged.length).toBeGreaterThan(5);
-  expect(filesIn('soak')).toEqual(expect.arrayContaining(tagged));
+test('a tier takes whole files, so a soak case needs a file of its own', () => {
+  const tagged = sources.filter(
+    ({ path, text }) => !/^test\/structure\/|vitest\.config/.test(path) && text.includes("'soak'"),
+  );
+  expect(tagged.map(({ path }) => path)).toEqual([]);
+  expect(files.filter(({ tags }) => TIERS.filter((tier) => tags.includes(tier)).length > 1)).toEqual([]);
+});
+
+test('the further cases of a file are in the soak tier', () => {
+  expect(filesIn('soak')).toEqual(expect.arrayContaining(tests.filter((path) => path.includes('-further.'))));
 });
 
 test('only tests that change no global state share a process', () => {
@@ -54,22 +60,23 @@ describe('a skipped test', () => {
     ['is accepted if it is on the list', { file: allowed?.file }, [0, 1]],
     ['is accepted if its recorded cases are absent', { tags: ['recorded'], hasRecordedCases: false }, [0, 1]],
     ['fails if its recorded cases are present', { tags: ['recorded'] }, [1, 0]],
-    ['does not count if it belongs to the soak tier', { tags: ['soak'] }, [0, 0]],
-    ['counts in its own tier', { tags: ['soak'], tier: 'soak' }, [1, 0]],
+    ['fails if it has not ended', { result: 'pending', file: allowed?.file }, [1, 0]],
     ['does not hide a failed setup', { status: 'failed', isStrict: false }, [1, 1]],
   ])('%s', (_name, given, counts) => {
-    const usual = { root: '/', tier: 'system', isStrict: true, hasRecordedCases: true };
-    const { file, status, tags, ...run } = {
+    const usual = { root: '/', isStrict: true, hasRecordedCases: true };
+    const { file, status, result, tags, ...run } = {
       ...usual,
       file: 'a.test.ts',
       status: 'passed',
+      result: 'skipped',
       tags: [],
       ...given,
     };
-    const assertionResults = [
-      { fullName: `a ${allowed?.name}`, status: 'skipped', tags, failureMessages: [] },
-    ];
-    const { failures, skips } = summarize([{ name: `/${file}`, status, message: '', assertionResults }], run);
+    const assertionResults = [{ fullName: `a ${allowed?.name}`, status: result, tags, failureMessages: [] }];
+    const { failures, skips } = summarize(
+      [{ name: `/${file}`, status, message: '', durationMs: 1, assertionResults }],
+      run,
+    );
     expect([failures.length, skips.length]).toEqual(counts);
   });
 
