@@ -20,6 +20,8 @@ export interface Engine {
   /** Paths relative to the disk of a node. */
   readonly dataDirectory: string;
   readonly configurationFile: string;
+  /** Set if the logs are outside the data directory. */
+  readonly logDirectory?: string;
   /** Option of the client program that precedes a statement. */
   readonly statementOption: string;
   /** Creates the application's user and tables. */
@@ -35,6 +37,8 @@ export interface Engine {
   /** Stops replicas from applying changes until `repairReplica` is run on them. */
   readonly breakReplicas: (query: Query, replicas: readonly Machine[], primary: Machine) => Promise<void>;
   readonly repairReplica: string;
+  /** Selects the faults, commands and habits that exist for this database. @default all */
+  readonly supports?: (kind: string) => boolean;
 }
 
 /** Sets a parameter in a configuration file whose last section belongs to the server. */
@@ -44,7 +48,7 @@ export function writeSetting(path: string, name: string, value: string | number)
   writeFileSync(path, `${others.join('\n')}\n${name} = ${value}\n`);
 }
 
-const postgres: Engine = {
+export const postgres: Engine = {
   name: 'PostgreSQL',
   server: `${PROGRAMS}/postgres`,
   database: {
@@ -104,7 +108,7 @@ const faultsOf = (
   repairReplica: unlogged('delete from app.conflicts where is_local'),
 });
 
-const mariadb: Engine = {
+export const mariadb: Engine = {
   name: 'MariaDB',
   server: '/usr/sbin/mariadbd',
   database: holdfastMariadb,
@@ -118,7 +122,7 @@ const mariadb: Engine = {
   ...faultsOf(holdfastMariadb, (statement) => `set sql_log_bin = 0; ${statement}`),
 };
 
-const mysql: Engine = {
+export const mysql: Engine = {
   ...mariadb,
   ...faultsOf(
     holdfastMysql,

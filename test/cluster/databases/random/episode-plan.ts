@@ -1,4 +1,5 @@
 import { ACTIONS } from './actions.ts';
+import type { Engine } from './engines.ts';
 import { FAULTS } from './faults.ts';
 import { HABITS } from './habits.ts';
 import type { RandomChoices } from './random-choices.ts';
@@ -17,7 +18,6 @@ export interface EpisodePlan {
   readonly lossCheck: LossCheck;
 }
 
-const KINDS = [...Object.keys(FAULTS), ...Object.keys(ACTIONS)];
 const LOSS_CHECKS: readonly LossCheck[] = [
   'never',
   'never',
@@ -26,20 +26,29 @@ const LOSS_CHECKS: readonly LossCheck[] = [
   'after the repair',
 ];
 
-/** Plans an episode from the seed and its number alone. Each kind is drawn first for one episode per round. */
-export function planEpisode(seed: RandomChoices, number: number): EpisodePlan {
-  const round = Math.floor((number - 1) / KINDS.length);
-  const first = seed.fork(`round ${round}`).shuffle(KINDS)[(number - 1) % KINDS.length] ?? '';
+/** Returns the item for an episode. Each is drawn once per round. */
+export function drawInRounds<T>(seed: RandomChoices, number: number, items: readonly T[]): T {
+  const round = Math.floor((number - 1) / items.length);
+  return seed.fork(`round ${round}`).shuffle(items)[(number - 1) % items.length]!;
+}
+
+/** Plans an episode from the seed and its number alone. */
+export function planEpisode(
+  seed: RandomChoices,
+  number: number,
+  { supports = () => true }: Engine,
+): EpisodePlan {
+  const faults = Object.keys(FAULTS).filter(supports);
+  const kinds = [...faults, ...Object.keys(ACTIONS).filter(supports)];
+  const first = drawInRounds(seed, number, kinds);
   const choices = seed.fork(`plan ${number}`);
-  const second = choices.pick(
-    (first in FAULTS ? KINDS : Object.keys(FAULTS)).filter((kind) => kind !== first),
-  );
+  const second = choices.pick((first in FAULTS ? kinds : faults).filter((kind) => kind !== first));
   const overlapping = choices.pick([[], [{ kind: second, delayMs: choices.between(0, 8000) }]]);
   const steps = [{ kind: first, delayMs: 0 }, ...overlapping];
   const holdMs = steps.some(({ kind }) => kind in FAULTS) ? choices.between(1000, 20_000) : 0;
   if (number % 2 === 1)
     return { number, habit: undefined, steps, holdMs, lossCheck: choices.pick(LOSS_CHECKS) };
-  const habits = seed.fork('habits').shuffle(Object.keys(HABITS));
+  const habits = seed.fork('habits').shuffle(Object.keys(HABITS).filter(supports));
   // After a fault, the status often promises nothing that the loss of a node could test.
   const habit = habits[(number / 2) % habits.length];
   return { number, habit, steps: choices.pick([[], steps]), holdMs, lossCheck: 'before the repair' };

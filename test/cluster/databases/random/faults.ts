@@ -1,4 +1,4 @@
-import { chownSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
 import type { Network } from '../../../harness/rack/switch.ts';
@@ -70,24 +70,31 @@ export async function runningServer({ cluster }: Step, node: Machine): Promise<s
   return pid;
 }
 
-/** Cuts the power of a node, or of all, and boots the node with `substitute` in place of its data directory. */
-async function bootWith(step: Step, repairs: Repairs, node: Machine, substitute: string): Promise<void> {
-  const { cluster: namespaceCluster, engine, commits } = step.cluster;
-  const data = join(node.disk, engine.dataDirectory);
-  const volume = `${substitute}, replaced`;
+/** Cuts the power of a node, or of all, and boots the node with the directory `PATH.old` in place of each path. */
+async function bootWithOldCopies(
+  step: Step,
+  repairs: Repairs,
+  node: Machine,
+  paths: readonly string[],
+): Promise<void> {
+  const { cluster: namespaceCluster, commits } = step.cluster;
   const affected = step.choices.pick([[node], namespaceCluster.machines]);
-  step.log(`${namesOf(affected)} lose power, and ${node.name} boots with ${basename(substitute)}`);
+  step.log(`${namesOf(affected)} lose power, and ${node.name} boots with an old copy`);
   await Promise.all(affected.map((each) => namespaceCluster.losePower(each)));
   await pause(LATE_ACKNOWLEDGEMENT_MS);
   const count = commits.length;
-  renameSync(data, volume);
-  renameSync(substitute, data);
+  for (const path of paths) {
+    renameSync(path, `${path}.replaced`);
+    renameSync(`${path}.old`, path);
+  }
   repairs.hardware.push(async () => {
     // Once the database has gone on without the volume, mounting it again would be a second fault.
     if (commits.length === count) await namespaceCluster.losePower(node);
-    if (commits.length > count) return rmSync(volume, { recursive: true });
-    rmSync(data, { recursive: true });
-    renameSync(volume, data);
+    const hasGoneOn = commits.length > count;
+    for (const path of paths) {
+      rmSync(hasGoneOn ? `${path}.replaced` : path, { recursive: true });
+      if (!hasGoneOn) renameSync(`${path}.replaced`, path);
+    }
   });
   for (const each of step.choices.shuffle(affected)) await namespaceCluster.restorePower(each);
   await pause(WRONG_PROMOTION_MS);
@@ -113,29 +120,20 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
       }
     },
   },
-  'missing volume': {
-    inject: async (step, repairs) => {
-      const node = anyNode(step);
-      const empty = join(node.disk, 'an empty directory');
-      const { uid, gid } = statSync(join(node.disk, step.cluster.engine.dataDirectory));
-      mkdirSync(empty, { mode: 0o700 });
-      chownSync(empty, uid, gid);
-      await bootWith(step, repairs, node, empty);
-    },
-  },
   'outdated volume': {
     inject: async (step, repairs) => {
       const { primary, cluster, choices } = step;
-      const copy = join(primary.disk, 'an old copy');
+      const { dataDirectory, logDirectory = [] } = cluster.engine;
+      const paths = [dataDirectory, logDirectory].flat().map((path) => join(primary.disk, path));
       const signal = (name: string) =>
         primary.exec('pkill', `-${name}`, '-x', basename(cluster.engine.server));
       // The copy of a stopped process's files is consistent, like a snapshot of the volume.
       await signal('STOP');
-      await run('cp', ['-aT', join(primary.disk, cluster.engine.dataDirectory), copy]).finally(() =>
+      await Promise.all(paths.map((path) => run('cp', ['-aT', path, `${path}.old`]))).finally(() =>
         signal('CONT'),
       );
       await pause(choices.between(2000, 15_000));
-      await bootWith(step, repairs, primary, copy);
+      await bootWithOldCopies(step, repairs, primary, paths);
     },
   },
   'killed server': {

@@ -12,6 +12,8 @@ const DISK_BYTES = 3 * 1024 ** 3;
 export class SmallDiskCluster extends NamespaceCluster {
   /** If true, the logs and the data are kept after the test. */
   keepsFiles = Boolean(process.env.HOLDFAST_KEEP);
+  /** What a node does at its next boot, before its daemon starts. */
+  readonly atNextBoot = new Map<Machine, () => Promise<unknown>>();
   readonly #mounts: string[] = [];
   readonly #powerChanges = new Map<Machine, Promise<unknown>>();
 
@@ -23,6 +25,9 @@ export class SmallDiskCluster extends NamespaceCluster {
     const bootId = join(machine.options.directory, 'boot-id');
     writeFileSync(bootId, `${randomUUID()}\n`);
     await machine.exec('mount', '--bind', bootId, '/proc/sys/kernel/random/boot_id');
+    const step = this.atNextBoot.get(machine);
+    this.atNextBoot.delete(machine);
+    await step?.();
   };
 
   override async open(count: number, settings?: Readonly<Record<string, unknown>>): Promise<void> {

@@ -1,8 +1,10 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
+import { addressOf } from '../../../harness/rack/switch.ts';
 import { run } from '../../../harness/run-command.ts';
-import { pause, until } from '../../../harness/timing.ts';
+import { pause, scaled, until } from '../../../harness/timing.ts';
 import { type AcknowledgedWrite, DatabaseCluster } from '../fixtures/database-cluster.ts';
 import type { ReconnectingClient } from '../fixtures/reconnecting-client.ts';
 import { WriteObserver } from '../fixtures/write-observer.ts';
@@ -12,6 +14,7 @@ import { SmallDiskCluster } from './small-disk-cluster.ts';
 /** Timeout for a failover or a recovery, which may include monitor timeouts and rebuilding a replica. */
 export const RECOVERY_MS = 240_000;
 const COMMAND_MS = 600_000;
+const ANSWER_MS = 5000;
 const WRITE_PAUSE_MS = 40;
 /** One client per timeout. Those with long timeouts receive late acknowledgements from an old primary. */
 const CLIENT_TIMEOUTS_MS = [2000, 5000, 20_000];
@@ -27,8 +30,20 @@ export interface DatabaseStatus {
     readonly upstream?: string;
     readonly sync?: string;
     readonly trouble?: string;
+    readonly obstacles?: readonly unknown[];
   }[];
 }
+
+/** The clients of a cluster. */
+export interface Clients {
+  /** The timeout of each writer. Milliseconds. */
+  readonly timeoutsMs: readonly number[];
+  readonly pauseMs: number;
+  /** Whether a `WriteObserver` polls the servers. */
+  readonly isObserved: boolean;
+}
+
+const BUSY_CLIENTS: Clients = { timeoutsMs: CLIENT_TIMEOUTS_MS, pauseMs: WRITE_PAUSE_MS, isObserved: true };
 
 /** A replicated database on three nodes, with clients that record every acknowledged commit. */
 export class TestedCluster extends DatabaseCluster {
@@ -39,12 +54,14 @@ export class TestedCluster extends DatabaseCluster {
   maxConnections: number | undefined;
   /** The number of commits that every server must have, as of the last health check. */
   replicatedCommits = 0;
+  readonly clients: Clients;
   #writers: readonly ReconnectingClient[] = [];
   #observer: WriteObserver | undefined;
 
-  constructor(engine: Engine) {
+  constructor(engine: Engine, clients = BUSY_CLIENTS) {
     super(engine.database);
     this.engine = engine;
+    this.clients = clients;
   }
 
   get observer(): WriteObserver {
@@ -54,15 +71,29 @@ export class TestedCluster extends DatabaseCluster {
 
   override async open(settings?: Readonly<Record<string, unknown>>): Promise<void> {
     await super.open(settings);
+    await this.createSchema();
+    if (this.clients.isObserved) this.#observer = new WriteObserver(this.cluster.machines, this.database);
+    this.startWriters();
+  }
+
+  protected async createSchema(): Promise<void> {
     await this.query(this.cluster.machine(await this.ready()), this.engine.schema);
-    this.#observer = new WriteObserver(this.cluster.machines, this.database);
-    this.#writers = CLIENT_TIMEOUTS_MS.map((timeoutMs) =>
-      this.startWriter(this.commits, WRITE_PAUSE_MS, timeoutMs),
-    );
+  }
+
+  /** Does nothing if they are running. */
+  startWriters(): void {
+    const { timeoutsMs, pauseMs } = this.clients;
+    if (this.#writers.length === 0)
+      this.#writers = timeoutsMs.map((timeoutMs) => this.startWriter(this.commits, pauseMs, timeoutMs));
+  }
+
+  stopWriters(): void {
+    for (const writer of this.#writers) writer.stop();
+    this.#writers = [];
   }
 
   stopClients(): void {
-    for (const writer of this.#writers) writer.stop();
+    this.stopWriters();
     this.#observer?.stop();
   }
 
@@ -70,6 +101,30 @@ export class TestedCluster extends DatabaseCluster {
     const options = statements.flatMap((statement) => [this.engine.statementOption, statement]);
     return (await node.exec('timeout', '15', ...this.database.client(), ...options)).trim();
   };
+
+  /** Runs a statement on one server as the application does, from the client network. */
+  queryAsClient(node: Machine, statement: string): Promise<string> {
+    const client = this.database.client(this.#publicAddress(node));
+    return this.cluster.network.run('timeout', '15', ...client, this.engine.statementOption, statement);
+  }
+
+  /**
+   * Returns a function, to be called once, that tells whether the primary has been one ever since. A demotion closes the
+   * sessions of clients, so one that stays open is the proof.
+   */
+  async watchPrimary(primary: Machine): Promise<() => Promise<boolean>> {
+    const session = this.cluster.network.spawnInteractive(
+      ...this.database.client(this.#publicAddress(primary)),
+    );
+    const answers = createInterface(session.stdout!)[Symbol.asyncIterator]();
+    const isWritable = async () => {
+      session.stdin?.write(`${this.database.writable}\n`);
+      const answer = await Promise.race([answers.next(), pause(scaled(ANSWER_MS))]);
+      return /\s1$/.test(answer?.value ?? '');
+    };
+    if (!(await isWritable())) throw new Error(`${primary.name} accepts no session as the primary`);
+    return () => isWritable().finally(() => session.kill('SIGKILL'));
+  }
 
   /** Runs a `holdfast` command that may take minutes. @throws Error if its exit status is not 0 */
   command(node: Machine, words: string): Promise<string> {
@@ -99,7 +154,7 @@ export class TestedCluster extends DatabaseCluster {
   /** Waits for a commit that started after this call. */
   async awaitCommit(timeoutMs: number): Promise<void> {
     // Each client may have one acknowledgement in flight.
-    const enough = this.commits.length + CLIENT_TIMEOUTS_MS.length;
+    const enough = this.commits.length + this.clients.timeoutsMs.length;
     await until('an acknowledged commit', timeoutMs, () => this.commits.length > enough);
   }
 
@@ -110,8 +165,8 @@ export class TestedCluster extends DatabaseCluster {
   }
 
   /** Waits until the status and the servers show a primary with two synchronous replicas. Returns the primary. */
-  awaitHealthy(): Promise<Machine> {
-    return until('a primary with two synchronous replicas', RECOVERY_MS, async () => {
+  awaitHealthy(timeoutMs = RECOVERY_MS): Promise<Machine> {
+    return until('a primary with two synchronous replicas', timeoutMs, async () => {
       try {
         return await this.#checkHealth();
       } catch (error) {
@@ -132,13 +187,26 @@ export class TestedCluster extends DatabaseCluster {
     return paths.length;
   }
 
+  /** Returns a statement that prints one value, if the server has it. */
+  protected readValue(value: number): string {
+    return `${this.engine.readValues} where value = ${value}`;
+  }
+
+  protected isSynchronous({ upstream, sync }: DatabaseStatus['copies'][number], primary?: string): boolean {
+    return upstream === primary && sync === 'waits';
+  }
+
+  #publicAddress(node: Machine): string {
+    return addressOf('public', this.cluster.machines.indexOf(node) + 1);
+  }
+
   async #checkHealth(): Promise<Machine> {
     const { cluster } = this;
     await cluster.settled(2000);
     const earlier = this.commits.length;
     await this.awaitCommit(3000);
     const latest = Math.max(...this.commits.slice(earlier).map(({ value }) => value));
-    const newest = `${this.engine.readValues} where value = ${latest}`;
+    const newest = this.readValue(latest);
     for (const node of cluster.machines)
       await until(
         `the newest commit on ${node.name}`,
@@ -149,9 +217,7 @@ export class TestedCluster extends DatabaseCluster {
     this.replicatedCommits = earlier;
     const status = await this.databaseStatus();
     const primary = status.copies.find(({ role, trouble }) => role === 'primary' && !trouble)?.node;
-    const replicas = status.copies.filter(
-      ({ upstream, sync, trouble }) => upstream === primary && sync === 'waits' && !trouble,
-    );
+    const replicas = status.copies.filter((copy) => this.isSynchronous(copy, primary) && !copy.trouble);
     if (primary === undefined || replicas.length !== 2 || status.safeToLose.length !== 3)
       throw new Error(JSON.stringify(status));
     if (!(await this.isWritable(cluster.machine(primary)))) throw new Error(`${primary} is read-only`);
