@@ -5,7 +5,7 @@ import { holdfastPostgres } from '../../cluster/databases/fixtures/holdfast-post
 import type { PgBouncer } from '../../cluster/databases/fixtures/pgbouncer.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration } from '../../harness/namespaces/namespace-cluster.ts';
-import { NO_TOLERANCE } from '../../harness/timing.ts';
+import { NO_TOLERANCE, SHIPPED_TIMING } from '../../harness/timing.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
 /** PostgreSQL under Holdfast, configured as in examples/postgres, with fencing and without a virtual IP. */
@@ -15,9 +15,10 @@ export class HoldfastCluster implements ManagedCluster {
   readonly #cluster = this.#databases.cluster;
   readonly network = this.#cluster.network;
   readonly nodes = this.#cluster.machines;
-  readonly #detectionTimeoutMs: number;
+  readonly #detectionTimeoutMs: number | undefined;
 
-  constructor(detectionTimeoutMs: number) {
+  /** @param detectionTimeoutMs undefined for the timing of a new cluster */
+  constructor(detectionTimeoutMs?: number) {
     this.#detectionTimeoutMs = detectionTimeoutMs;
   }
 
@@ -27,11 +28,12 @@ export class HoldfastCluster implements ManagedCluster {
 
   async open(): Promise<void> {
     const detectionTimeoutMs = this.#detectionTimeoutMs;
-    await this.#cluster.open(3, {
-      ...NO_TOLERANCE,
-      detectionTimeoutMs,
-      heartbeatIntervalMs: Math.floor(detectionTimeoutMs / 5),
-    });
+    await this.#cluster.open(
+      3,
+      detectionTimeoutMs === undefined
+        ? SHIPPED_TIMING
+        : { ...NO_TOLERANCE, detectionTimeoutMs, heartbeatIntervalMs: Math.floor(detectionTimeoutMs / 5) },
+    );
     await holdfastPostgres.prepare(this.#cluster);
     // Patroni moves no virtual IP, and the client needs none because it finds the primary by itself.
     const statements = `${baseConfiguration(this.#cluster)}${holdfastPostgres.configuration}`.split('\n');
