@@ -74,25 +74,27 @@ async function copyFacts(context: Context, version?: string): Promise<RehearsalF
   const series = /\) (\d+)/.exec(printed.stdout)?.[1];
   if (series === undefined) throw new AgentError(`pg_ctl does not print its version: ${lastLine(printed)}`);
   const missing = command ? undefined : missingProgram(programs, 'pg_basebackup');
-  return withObstacles({ ...volumeFacts(pgdata), series }, obstaclesTo('rebuild', missing));
+  return withObstacles({ ...(await volumeFacts(context, pgdata)), series }, obstaclesTo('rebuild', missing));
 }
 
 function missingProgram(directory: string, name: string): string | undefined {
   return isExecutable(join(directory, name)) ? undefined : `${name} is missing from ${directory}: install it`;
 }
 
-function volumeFacts(pgdata: string): RehearsalFacts {
+async function volumeFacts(context: Context, pgdata: string): Promise<RehearsalFacts> {
   if (!existsSync(pgdata)) return {};
-  const own = directoryFacts(pgdata, NOT_COPIED);
+  const own = await directoryFacts(context, pgdata, NOT_COPIED);
   const tablespaces = tablespaceLocations(pgdata);
   // pg_basebackup also transfers the old data that a mount point contains.
-  const others = [...tablespaces, ...FOREIGN_ENTRIES.map((name) => join(pgdata, name))]
-    .filter(existsSync)
-    .map((path) => ({
-      path,
-      device: statSync(path).dev,
-      bytes: directoryFacts(path, NOT_COPIED).dataBytes ?? 0,
-    }));
+  const others = await Promise.all(
+    [...tablespaces, ...FOREIGN_ENTRIES.map((name) => join(pgdata, name))]
+      .filter(existsSync)
+      .map(async (path) => ({
+        path,
+        device: statSync(path).dev,
+        bytes: (await directoryFacts(context, path, NOT_COPIED)).dataBytes ?? 0,
+      })),
+  );
   const bytesOn = (device: number) =>
     others.reduce((sum, each) => sum + (each.device === device ? each.bytes : 0), 0);
   const { dev } = statSync(pgdata);

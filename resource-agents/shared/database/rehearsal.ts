@@ -1,15 +1,21 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { uptime } from 'node:os';
-import { dirname, join } from 'node:path';
-import { replication, unlessAbsent } from '@holdfast/agent-sdk';
+import { dirname } from 'node:path';
+import { type AgentContext, replication, unlessAbsent } from '@holdfast/agent-sdk';
+import { dataSize } from './data-size.ts';
 import { freeBytes } from './disk-space.ts';
-import { dataEntries, setAsideProblem } from './set-aside.ts';
+import { FOREIGN_ENTRIES, setAsideProblem } from './set-aside.ts';
 
 /** The part of a report from which `replication.rehearse` works. */
-export type RehearsalFacts = Pick<replication.CopyReport, 'obstacles' | 'series' | 'dataBytes' | 'freeBytes'>;
+export type RehearsalFacts = Pick<
+  replication.CopyReport,
+  'obstacles' | 'series' | 'dataBytes' | 'freeBytes' | 'refusedBy' | 'seenAs' | 'accessRules'
+>;
 
 /** The pause between two examinations is this multiple of their duration, within these limits. */
 const PAUSE = { factor: 20, shortestSeconds: 4, longestSeconds: 300 };
+/** An examination that takes longer is abandoned, so that it cannot make the monitor time out. */
+const EXAMINATION_MS = 8000;
 
 /** Returns the obstacles for those of the reasons that apply. */
 export function obstaclesTo(
@@ -23,34 +29,40 @@ export function obstaclesTo(
  * Returns what a rebuild depends on in a data directory.
  * @param notCopied matches the entries of the directory that a new replica does not get, such as logs
  */
-export function directoryFacts(directory: string, notCopied: RegExp): RehearsalFacts {
+export async function directoryFacts(
+  context: AgentContext,
+  directory: string,
+  notCopied: RegExp,
+): Promise<RehearsalFacts> {
   if (!existsSync(directory)) return {};
-  const copied = dataEntries(directory).filter((name) => !notCopied.test(name));
+  const isCopied = (name: string) => !FOREIGN_ENTRIES.includes(name) && !notCopied.test(name);
+  const dataBytes = await dataSize(context, directory, isCopied);
   return {
     obstacles: obstaclesTo('rebuild', setAsideProblem(directory)),
-    dataBytes: sizeOf(directory, copied),
+    ...(dataBytes === undefined ? {} : { dataBytes }),
     freeBytes: freeBytes(directory),
   };
 }
 
-/** The server creates and deletes files meanwhile. */
-function sizeOf(directory: string, names: readonly string[]): number {
-  return names.reduce((sum, name) => {
-    const path = join(directory, name);
-    const entry = lstatSync(path, { throwIfNoEntry: false });
-    if (!entry?.isDirectory()) return sum + (entry?.blocks ?? 0) * 512;
-    return sum + sizeOf(path, unlessAbsent(() => readdirSync(path)) ?? []);
-  }, 0);
+export interface ExaminationOptions {
+  /** The file in the run directory that holds the last facts. */
+  readonly path: string;
+  /** A change of this value, such as the role, makes the examination due. */
+  readonly key: string;
+  /** The caller must not be delayed, and gets the last facts even if they are old. */
+  readonly isUrgent?: boolean;
+  /** The least pause once the same facts have held for that long. @default 4 */
+  readonly steadySeconds?: number;
+  /** What counts as unverified if the examination throws or takes too long. @default `rebuild` */
+  readonly prevents?: replication.Obstacle['prevents'];
 }
 
 /**
- * Returns the facts that a file in the run directory holds, and examines the instance again when that is due. The cost
- * grows with the number of tables, and must remain a small part of the time.
- * @param key a change of this value, such as the role, makes the examination due
- * @param isUrgent the caller must not be delayed, and gets the last facts even if they are old
+ * Returns the last facts about an instance, and examines it again when that is due. The examination remains a small
+ * part of the time, and never fails the caller. It must not block, because only a promise can be abandoned.
  */
 export async function recentFacts(
-  { path, key, isUrgent }: { readonly path: string; readonly key: string; readonly isUrgent?: boolean },
+  { path, key, isUrgent, steadySeconds = 0, prevents = 'rebuild' }: ExaminationOptions,
   examine: () => Promise<RehearsalFacts>,
 ): Promise<RehearsalFacts> {
   // A file that a killed monitor has left unfinished lacks the last field.
@@ -60,14 +72,40 @@ export async function recentFacts(
   const startSeconds = uptime();
   const leftSeconds = last?.key === key ? last.dueSeconds - startSeconds : 0;
   if (leftSeconds > 0 && leftSeconds <= PAUSE.longestSeconds) return last.facts;
-  const facts = await examine();
+  const facts = await withinLimit(examine).catch(({ message }: Error): RehearsalFacts => {
+    return { obstacles: obstaclesTo(prevents, `its requirements cannot be verified: ${message}`) };
+  });
   const seconds = uptime() - startSeconds;
-  // One slow examination may only have met a stall, whose obstacles must not stay for minutes.
-  const pauseSeconds = Math.max(PAUSE.shortestSeconds, PAUSE.factor * Math.min(seconds, last?.seconds ?? 0));
+  const isSame = last?.key === key && findingsOf(last.facts) === findingsOf(facts);
+  const sinceSeconds = (isSame ? last.sinceSeconds : undefined) ?? startSeconds;
+  const pauseSeconds = Math.max(
+    PAUSE.shortestSeconds,
+    Math.min(steadySeconds, startSeconds - sinceSeconds),
+    // One slow examination may only have met a stall, whose obstacles must not stay for minutes.
+    PAUSE.factor * Math.min(seconds, last?.seconds ?? 0),
+  );
   const dueSeconds = startSeconds + Math.min(PAUSE.longestSeconds, pauseSeconds);
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, JSON.stringify({ key, facts, seconds, dueSeconds }));
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, JSON.stringify({ key, facts, seconds, sinceSeconds, dueSeconds }));
+  } catch {
+    // The run directory is full, so the next monitor examines the instance again.
+  }
   return facts;
+}
+
+function findingsOf({ obstacles, refusedBy, accessRules }: RehearsalFacts): string {
+  return JSON.stringify([obstacles, refusedBy, accessRules]);
+}
+
+function withinLimit(examine: () => Promise<RehearsalFacts>): Promise<RehearsalFacts> {
+  return new Promise((resolve, reject) => {
+    const late = new Error(`the examination takes more than ${EXAMINATION_MS / 1000} s`);
+    const timer = setTimeout(() => reject(late), EXAMINATION_MS);
+    void examine()
+      .then(resolve, reject)
+      .finally(() => clearTimeout(timer));
+  });
 }
 
 /** Returns why a node's data could not be replaced now. While there is a reason, the data must stay in place. */

@@ -1,10 +1,20 @@
-import { chownSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, statSync } from 'node:fs';
+import {
+  chownSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  statSync,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { syncDirectorySync } from '@holdfast/store/files';
 
-/** Maximum number of old data directories kept. To keep more, the operator must move them elsewhere. */
+/** Maximum number of rebuilds in a day. More indicate a cause that no rebuild cures, and would fill the disk. */
 const MAX_ASIDE = 3;
+const DAY_MS = 24 * 3_600_000;
 /** A mount point cannot be renamed, so it keeps its old contents in this subdirectory. */
 const INSIDE = '.holdfast-aside';
 /** The entries of a data directory that do not belong to its database. */
@@ -33,12 +43,13 @@ export function siblingNames(directory: string, suffix: string): string[] {
 export function setAsideProblem(directory: string): string | undefined {
   if (!existsSync(directory)) return undefined;
   const inside = join(directory, INSIDE);
-  const [place, { length }] = existsSync(inside)
+  const [place, names] = existsSync(inside)
     ? [inside, readdirSync(inside)]
     : [dirname(realpathSync(directory)), siblingNames(directory, 'aside-')];
+  const { length } = names.filter((name) => Date.now() - lstatSync(join(place, name)).ctimeMs < DAY_MS);
   return length < MAX_ASIDE
     ? undefined
-    : `${place} already contains ${length} old data directories (*.aside-*): inspect them, then remove them`;
+    : `${place} already contains ${length} old data directories (*.aside-*) from the last 24 hours: inspect them, then remove them`;
 }
 
 /** Moves the data away within its file system, leaves no `dataEntries`, and returns the new path. @throws AgentError */

@@ -19,7 +19,7 @@ const LARGEST = 'select coalesce(max(trx_rows_modified), 0) as changed from info
 export async function hostFacts(context: Context): Promise<RehearsalFacts> {
   const { flavor, parameters } = context;
   const { programs, seriesOf } = flavor.seeding;
-  const { obstacles = [], ...sizes } = directoryFacts(parameters.datadir, NOT_COPIED);
+  const { obstacles = [], ...sizes } = await directoryFacts(context, parameters.datadir, NOT_COPIED);
   const missing = [[flavor.server], ...programs].filter(
     (names) => !names.some((name) => isInstalled(context, name)),
   );

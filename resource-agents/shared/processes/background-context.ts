@@ -1,5 +1,6 @@
-import { writeSync } from 'node:fs';
-import { AgentContext, type Parameters, parameter } from '@holdfast/agent-sdk';
+import { readFileSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentContext, type Parameters, parameter, unlessAbsent } from '@holdfast/agent-sdk';
 
 /** Returns the context of a process that an action has left running with its environment. */
 export function backgroundContext<P extends Parameters>(
@@ -13,4 +14,33 @@ export function backgroundContext<P extends Parameters>(
     environment,
     log: (level, message) => writeSync(2, `${new Date().toISOString()} ${level}: ${message}\n`),
   });
+}
+
+const PARAMETER = /^OCF_RESKEY_(?!CRM_meta_)/;
+
+/** Passes the parameters of a reload to the resource's background process. A start of that process must call it too. */
+export function saveParameters(context: AgentContext): void {
+  const path = parameterFile(context);
+  const given = Object.entries(context.environment).filter(([name]) => PARAMETER.test(name));
+  rmSync(`${path}.new`, { force: true });
+  writeFileSync(`${path}.new`, JSON.stringify(Object.fromEntries(given)), { mode: 0o600 });
+  renameSync(`${path}.new`, path);
+}
+
+/** Returns the context of a background process with the parameters that were saved last. */
+export function reloadedContext<P extends Parameters>(
+  definitions: P,
+  context: AgentContext<P>,
+): AgentContext<P> {
+  const saved = unlessAbsent(() => readFileSync(parameterFile(context), 'utf8'));
+  if (saved === undefined) return context;
+  const others = Object.entries(context.environment).filter(([name]) => !PARAMETER.test(name));
+  return backgroundContext(definitions, context.operation, {
+    ...Object.fromEntries(others),
+    ...JSON.parse(saved),
+  });
+}
+
+function parameterFile({ runFolder, instance }: AgentContext): string {
+  return join(runFolder, `parameters-${instance}`);
 }

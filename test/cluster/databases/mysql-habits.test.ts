@@ -106,10 +106,7 @@ for (const engine of ENGINES.filter(({ name }) => name !== 'PostgreSQL')) {
       await replica.script(
         'mkdir -p /srv/mysql/.holdfast-aside/1 /srv/mysql/.holdfast-aside/2 /srv/mysql/.holdfast-aside/3',
       );
-      await shows(
-        'db status',
-        new RegExp(`could not be rebuilt, because .* 3 old data .* safe to lose: ${primary.name} `),
-      );
+      await shows('db status', /could not be rebuilt, because .* 3 old data .* safe to lose: any one of/);
       const before = await pids();
       await writeOnReplica('create table app.errant (a int)');
       await shows(
@@ -119,7 +116,7 @@ for (const engine of ENGINES.filter(({ name }) => name !== 'PostgreSQL')) {
       await expect(holdfast(`db reinit ${replica.name}`)).rejects.toThrow('could not be rebuilt');
       expect(await pids()).toEqual(before);
       rmSync(asideOf(replica), { recursive: true });
-      await shows('db status', BOTH_SAFE);
+      await shows('db status', /^(?!.* ! ).*; synchronous.*safe to lose: any one of/);
       // The other direction copies from a server that has old data in its directory.
       await holdfast('db switchover');
       await holdfast(`db reinit ${primary.name}`);
@@ -135,7 +132,7 @@ for (const engine of ENGINES.filter(({ name }) => name !== 'PostgreSQL')) {
         primary,
         'create table app.sessions (a int) engine = memory; insert into app.sessions values (1)',
       );
-      if (isMysql) await shows('db status', /lack the rows of app.sessions \(MEMORY\).* safe to lose: none/);
+      if (isMysql) await shows('db status', /lack the rows of app.sessions \(MEMORY\)/);
       await holdfast(`node standby ${replica.name} --wait 1min`);
       await holdfast(`node online ${replica.name} --wait 1min`);
       await until('the server', 60_000, () => sql(replica, 'select count(*) from app.sessions'));

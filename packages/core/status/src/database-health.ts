@@ -13,6 +13,7 @@ import {
   replicaSetState,
   replicationRecordFromText,
   replicationRecordName,
+  replicaWarnings,
   resourceValues,
 } from '@holdfast/model';
 import {
@@ -57,11 +58,13 @@ export function databaseHealth(
     if (known.every((each) => each.resource !== resource))
       losses.set(node, [...known, { resource, unpromoted: true, reason }]);
   };
-  for (const { id, maintenance } of resources) {
+  for (const { id, maintenance: isPartly, copies = [] } of resources) {
+    // The resource counts as in maintenance if any one of its nodes is.
+    const maintenance = isPartly && copies.every(({ unmanaged }) => unmanaged);
     const name = replicationRecordName(id);
     const reports = instanceReportsOf(state, registry, id);
     // No monitor runs in maintenance, so reports age without any fault. Passing time 0 keeps the last ones in use.
-    const replicaSet = replicaSetState(reports, maintenance ? 0 : wallMs);
+    const replicaSet = replicaSetState(reports, isPartly ? 0 : wallMs);
     for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
     const text = facts.option(name);
     const record = text === undefined ? undefined : replicationRecordFromText(text);
@@ -77,8 +80,13 @@ export function databaseHealth(
     for (const report of reports) {
       const found = obstacles.filter(({ node }) => node === report.node).map(obstacleText);
       const problem = [replicaProblem(report, wallMs) ?? [], found].flat().join('; ').replace(/\.$/, '');
+      const isMonitored = !maintenance && !maintenanceScope.coversNode(report.node);
+      // A drain waits for the end of `DATABASE_DEGRADED`, but not of `REPLICA_WARNING`.
+      const isRelied = problem !== '' && !report.neverPromoted;
+      const minor = [...(isRelied || problem === '' ? [] : [problem]), ...replicaWarnings(report, reports)];
       if (report.hasLostCommits) warn(id, problem, report.node, 'DATABASE_LOST_COMMITS');
-      else if (problem && !maintenance) warn(id, problem, report.node);
+      else if (isRelied && isMonitored) warn(id, problem, report.node);
+      else if (minor.length > 0 && isMonitored) warn(id, minor.join('; '), report.node, 'REPLICA_WARNING');
     }
     if (maintenance) continue;
     if (replicaSet?.hasPrimary === false) withoutPrimary.add(id);
@@ -92,7 +100,8 @@ export function databaseHealth(
       ({ node }) => node === record.primary || !maintenanceScope.coversNode(node),
     );
     const choice = choiceWithoutPrimary(record, monitored, wallMs, loss);
-    if (choice?.kind === 'refused' && choice.why === 'stalled' && obstacles.length > 0)
+    const why = choice?.kind === 'refused' ? choice.why : undefined;
+    if (why === 'never-promoted' || (why === 'stalled' && obstacles.length > 0))
       addLoss(record.primary, id, 'no replica could be promoted');
     // No warning for asynchronous replication: the operator has chosen to fail over at the cost of the newest commits.
     else if (loss !== true && choice?.kind === 'refused') {

@@ -55,10 +55,11 @@ function health(
     };
     return { attributes: { [privateAttribute('replication-of-db')]: replicaReportToText(report) } };
   };
+  const copies = [...members.keys()].map((node) => ({ node, unmanaged: node === inMaintenance })) as unknown;
   const { warnings, losses } = databaseHealth(
     { replica, maintenanceScope, wallMs: 2000 } as unknown as StatusView,
     { current } as unknown as ReportRegistry,
-    [{ id: 'db' } as ResourceReport],
+    [{ id: 'db', maintenance: inMaintenance !== '', copies } as ResourceReport],
   );
   const critical = warnings.filter(({ level }) => level === 'critical').map(({ code }) => code);
   return {
@@ -69,6 +70,20 @@ function health(
 }
 
 describe('rule 23: the status promises a database failover only if the agents would perform it', () => {
+  test('a node in maintenance does not hide the trouble of another', () => {
+    const { warnings } = health({ n2: { trouble: 'it is broken' }, n3: { trouble: 'old' } }, '', 'n3');
+    expect(warnings).toEqual(['Database db on n2: it is broken.']);
+  });
+
+  test('differing access rules are named, and a lack of spare space is not', () => {
+    expect(
+      health({ n1: { accessRules: 'a', dataBytes: 9, freeBytes: 1 }, n2: { accessRules: 'b' } }),
+    ).toEqual({
+      warnings: [expect.stringContaining('on n2: its rules for client access differ')],
+      harmful: [],
+    });
+  });
+
   test('healthy replicas make every node safe to lose', () => {
     expect(health({})).toEqual({ warnings: [], harmful: [] });
   });

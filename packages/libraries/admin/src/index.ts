@@ -65,7 +65,7 @@ export {
   type RestartStep,
   runRollingRestart,
 } from './database/rolling-restart.ts';
-export { requireSwitchover, switchOver } from './database/switchover.ts';
+export { requireSwitchover, switchOver, switchoverCosts } from './database/switchover.ts';
 export {
   clearDirectory,
   type DevClusterRecord,

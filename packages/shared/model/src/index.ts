@@ -105,6 +105,7 @@ export type * from './pool/pool-state-types.ts';
 export * from './pool/validate-pool.ts';
 export * from './replication/acknowledgement.ts';
 export { catchUpProblem } from './replication/catch-up.ts';
+export * from './replication/checkpoint-request.ts';
 export * from './replication/data-position.ts';
 export * from './replication/inspectable-databases.ts';
 export * from './replication/promotion-choice.ts';

@@ -44,6 +44,7 @@ export const WARNING_LEVELS = {
   RAN_TWICE: 'warning',
   UNIT_UNCONTROLLED: 'warning',
   DATABASE_DEGRADED: 'warning',
+  REPLICA_WARNING: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',
   TRACKED_CHECK_FAILING: 'warning',
   ADDRESS_SET_INCOMPLETE: 'warning',

@@ -85,7 +85,8 @@ export class HostedAgents {
       });
     // A slow separate process, as at boot, is no reason to make a failover wait for another one.
     const isHosted =
-      request.keepsHost || (this.#isWorthwhile(request.file) && !this.#slowResources.has(resource));
+      request.keepsHost ||
+      ((isPromotable(request) || this.#isWorthwhile(request.file)) && !this.#slowResources.has(resource));
     const host = isHosted ? this.#hostOf(request) : undefined;
     if (host === undefined) return fork(0);
 
@@ -155,6 +156,11 @@ export class HostedAgents {
     this.#hosts.set(file, { process, version, startedAtMs: now });
     return undefined;
   }
+}
+
+/** A database's agent is slow to load and is monitored every few seconds, so its process always pays off. */
+export function isPromotable({ prestarted = 0 }: SpawnRequest): boolean {
+  return prestarted > 1;
 }
 
 const EMPTY = { type: 'done', execTimeMs: 0, stdout: '', stderr: '' } as const;

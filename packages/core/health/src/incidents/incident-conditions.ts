@@ -57,6 +57,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   CLOCK_SKEW: 'outage',
   ADDRESS_OUTDATED: 'warning',
   DATABASE_DEGRADED: 'warning',
+  REPLICA_WARNING: 'warning',
   DRBD_DISCONNECTED: 'warning',
   DRBD_DISK_DEGRADED: 'warning',
   DRBD_STATE_UNKNOWN: 'warning',

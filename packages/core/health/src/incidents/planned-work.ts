@@ -27,6 +27,7 @@ function explains(warning: StatusWarning, condition: Condition, status: StatusRe
       return true;
     case 'NODE_DOWN':
     case 'DATABASE_DEGRADED':
+    case 'REPLICA_WARNING':
     case 'DLM_MEMBER_OFFLINE':
       return condition.nodes.includes(node.name);
     default:

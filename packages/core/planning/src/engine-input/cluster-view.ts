@@ -11,6 +11,7 @@ import {
   type ClusterInformation,
   type ConfigurationFacts,
   cibHeader,
+  isCheckpointRequest,
   isDrbdState,
   isPoolState,
   isPrivateAttribute,
@@ -158,7 +159,9 @@ function offlineState(name: string): NodeState {
 function transientBlock(node: string, attributes: Readonly<Record<string, string>>): AttributeBlock[] {
   const isShown = (name: string) =>
     !isPrivateAttribute(name) ||
-    [isReplicationReport, isReinitRequest, isPoolState, isDrbdState].some((matches) => matches(name));
+    [isReplicationReport, isReinitRequest, isCheckpointRequest, isPoolState, isDrbdState].some((matches) =>
+      matches(name),
+    );
   const shown = Object.entries(attributes).filter(
     ([name]) => isShown(name) && !name.startsWith(TRANSIENT_UTILIZATION),
   );

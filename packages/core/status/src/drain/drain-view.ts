@@ -41,7 +41,7 @@ export function drainView(
     status,
     leaving: members.filter((each) => each.status === 'admitted' && each.leaving).map(({ name }) => name),
     keepsQuorum: isMajority(voters, (name) => present.has(name)),
-    lagging: status.resources.flatMap((each) => laggingReplicas(context, leader, each)),
+    lagging: status.resources.flatMap((each) => laggingReplicas(context, leader, each, node)),
   };
 }
 
@@ -49,6 +49,7 @@ function laggingReplicas(
   { replica, wallMs }: StatusView,
   leader: LeaderView,
   { id, nodes, maintenance, promotionAwaitsTicket }: ResourceReport,
+  drained: string,
 ): string[] {
   const text = replica.facts.option(replicationRecordName(id));
   const record = text === undefined ? undefined : replicationRecordFromText(text);
@@ -58,10 +59,14 @@ function laggingReplicas(
   // A standby site has no primary that its replicas could follow.
   if (promotionAwaitsTicket !== undefined) return [];
   const reports = instanceReportsOf(replica.state, leader.reports, id);
+  // The promotion follows the stop of the drained primary, so the clients would wait for the archive.
+  if (reports.some(({ node, archiving }) => node === drained && archiving))
+    return [`the primary of ${id} on ${drained} is archiving a backlog`];
   return nodes
     .filter((node) => node !== record.primary)
     .flatMap((node) => {
       const report = reports.find((each) => each.node === node);
+      if (report?.neverPromoted) return [];
       const problem = report ? catchUpProblem(report, record.primary, wallMs) : 'is not ready';
       return problem === undefined ? [] : [`the replica of ${id} on ${node} ${problem}`];
     });

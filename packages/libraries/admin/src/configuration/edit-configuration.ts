@@ -29,6 +29,7 @@ import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
 import { affectsPlacement, redundancyWarnings } from './redundancy-warnings.ts';
 import { resolveHostNames } from './resolve-host-names.ts';
+import { restartWarnings } from './restart-warnings.ts';
 import { sendChange } from './send-change.ts';
 import { tiebreakerWarnings } from './tiebreaker-warnings.ts';
 import { clusterTimeMs } from './timed-edit.ts';
@@ -56,7 +57,7 @@ export interface CommitOptions {
   readonly allowDeletion?: boolean;
   /** Asks for that consent, in place of `consent`, and throws to cancel the change. */
   readonly confirmDeletion?: (harm: string, plan: TransitionPreview | undefined) => Promise<void>;
-  /** Callback for warnings about lost redundancy, called before the commit. Omit it to skip that check. */
+  /** Callback for warnings about lost redundancy and restarted databases, called before the commit. */
   readonly warn?: (sentence: string) => void;
   /** Callback that sees a valid change before it is applied, also in a dry run, and throws to cancel it. */
   readonly review?: (before: Configuration, after: Configuration) => Promise<void>;
@@ -200,6 +201,9 @@ async function checkAndSend(
   const isLocal = dryRun && options.reader?.staleness !== undefined;
   if (warn && !isLocal && affectsPlacement(change, before))
     for (const sentence of await redundancyWarnings(client, () => previewChange(client, json)))
+      warn(sentence);
+  if (warn && !dryRun)
+    for (const sentence of await restartWarnings(before, after, () => planChange(client, json)))
       warn(sentence);
   const harm = options.allowDeletion ? undefined : await harmOf(client, before, change);
   const isAsked = harm !== undefined && confirmDeletion !== undefined && !dryRun;

@@ -10,7 +10,9 @@ import {
   obstacleText,
   type ReplicationRecord,
   refusalReason,
+  rehearse,
   replicaReportFromText,
+  replicaWarnings,
   sharesHistory,
 } from '@holdfast/model';
 import { positionText } from './format-database-status.ts';
@@ -43,7 +45,7 @@ export interface DatabaseCheck {
 interface CheckedDatabase {
   readonly id: string;
   readonly record?: ReplicationRecord | undefined;
-  /** The monitors' reports. Only a monitor can see that commits hang, or who acknowledges them. */
+  /** The monitors' reports. Only a monitor can see that commits hang, who acknowledges them, or who refuses it. */
   readonly copies?: readonly CopyReport[];
   readonly parameter?: (name: string) => string | undefined;
 }
@@ -71,10 +73,14 @@ export function checkDatabase(
       atMs: 0,
       trouble,
     };
-    const observed = (copies.find((each) => each.node === node)?.obstacles ?? []).filter(
-      ({ prevents }) => prevents === 'commits' || prevents === 'failover',
-    );
-    const report = { ...inspected, obstacles: [...(inspected.obstacles ?? []), ...observed] };
+    const { obstacles = [], refusedBy, neverPromoted } = copies.find((each) => each.node === node) ?? {};
+    const observed = obstacles.filter(({ prevents }) => prevents === 'commits' || prevents === 'failover');
+    const report: CopyReport = {
+      ...inspected,
+      obstacles: [...(inspected.obstacles ?? []), ...observed],
+      ...(refusedBy && { refusedBy }),
+      ...(neverPromoted && { neverPromoted }),
+    };
     // An inspection does not know the record, so it can verify only that a server wrote its own data.
     return verified && !record ? { ...report, verified } : report;
   });
@@ -115,7 +121,9 @@ function nodeData(
   all: readonly CopyReport[],
   record: ReplicationRecord | undefined,
 ): NodeData {
-  const { node, role, position, shown = null, trouble, hazards = [], notes = [] } = report;
+  const { node, role, position, shown = null, trouble, hazards = [] } = report;
+  const cramped = rehearse(all).obstacles.filter((each) => each.node === node && each.prevents === 'space');
+  const notes = [...(report.notes ?? []), ...cramped.map(obstacleText)];
   const relations = all.flatMap((other) => {
     if (other === report || !position || !other.position) return [];
     return [
@@ -131,6 +139,7 @@ function nodeData(
   const problems = [
     ...(trouble === undefined ? [] : [trouble]),
     ...hazards,
+    ...replicaWarnings(report, all),
     ...new Set(obstacles.map(obstacleText)),
   ];
   if (record && position && isOtherDatabase(position, record))

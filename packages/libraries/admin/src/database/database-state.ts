@@ -88,10 +88,11 @@ export class DatabaseState {
     return problem === undefined ? undefined : `the replica on ${node} ${problem}`;
   }
 
-  /** Returns true if the replica on a node is synchronous, or if synchronous replication is off. */
+  /** Returns true if the replica on a node is synchronous, or is not meant to be. */
   isCounted(node: string): boolean {
     const synchronous = resourceValues(this.information.configuration, 'params')(this.id, 'synchronous');
     const { count = 0, among = [] } = this.record?.acknowledgement ?? {};
+    if (this.reportOf(node)?.neverPromoted) return true;
     return synchronous === 'off' || (count > 0 && among.includes(node));
   }
 

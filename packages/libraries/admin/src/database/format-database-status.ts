@@ -7,6 +7,7 @@ import {
   type ReplicaSetState,
   rehearse,
   replicaProblem,
+  replicaWarnings,
 } from '@holdfast/model';
 import { formatAge } from '../status/format-status.ts';
 import type { Paint } from '../status/terminal-colours.ts';
@@ -23,15 +24,22 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
   const demand = database.blocked
     ? paint.bad('commits are blocked until more replicas are healthy')
     : syncRequirementText(count, among);
+  const { obstacles } = rehearse(copies);
+  const cramped = obstacles.filter(({ prevents }) => prevents === 'space');
+  const alarm = (node: string, text: string) => `  ${paint.bad(`! ${node}: ${text}`)}`;
   return [
     `${paint.bold(id)}:${record ? ` ${demand}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
     ...formatTable(rows).map((line) => `  ${line}`),
     ...(replicaSet?.problems ?? []).map((problem) => `  ${paint.bad(problem)}`),
-    ...rehearse(copies).obstacles.map((each) => `  ${paint.bad(`! ${each.node}: ${obstacleText(each)}`)}`),
+    ...obstacles
+      .filter((each) => !cramped.includes(each))
+      .map((each) => alarm(each.node, obstacleText(each))),
+    ...copies.flatMap((each) => replicaWarnings(each, copies).map((text) => alarm(each.node, text))),
     ...(unmonitored
       ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]
       : []),
     `  safe to lose: ${safe.length > 1 ? 'any one of ' : ''}${safe.join(', ') || paint.bad('none')}`,
+    ...cramped.map((each) => `  note: ${each.node}: ${obstacleText(each)}`),
     ...(record?.promotions ?? []).map((note) => `  ${promotionText(note, copies, nowMs)}`),
   ];
 }
@@ -55,6 +63,7 @@ function rowOf(report: CopyReport, nowMs: number): string[] {
     upstream && role !== 'building' ? `replicating from ${upstream}` : '',
     role === 'building' && upstream ? `copying data from ${upstream}` : '',
     sync === 'waits' ? 'synchronous' : '',
+    report.neverPromoted ? 'never promoted' : '',
     report.pendingRestart ? `restart pending (${report.pendingRestart.join(', ')})` : '',
     // The report is evaluated as of its own timestamp, because its age is shown separately.
     replicaProblem(report, atMs) ?? '',

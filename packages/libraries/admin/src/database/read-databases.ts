@@ -102,7 +102,10 @@ export function withForecast(
 /** Marks the instances that are in maintenance, and recomputes `safeToLose` without relying on them. */
 export function withMaintenance(database: DatabaseView, status: StatusReport, nowMs: number): DatabaseView {
   const { id, record, copies } = database;
-  const isAll = reportsOf(status, id).some(({ maintenance }) => maintenance);
+  // A resource counts as in maintenance if any one of its nodes is.
+  const isAll = reportsOf(status, id).some(
+    (each) => each.maintenance && (each.copies ?? []).every(({ unmanaged }) => unmanaged),
+  );
   const unmonitored = copies
     .map(({ node }) => node)
     .filter((node) => isAll || status.nodes.some(({ name, maintenance }) => name === node && maintenance));

@@ -1,4 +1,12 @@
-import { type ClusterInformation, obstacleText, rehearse } from '@holdfast/model';
+import {
+  CHECKPOINT_REQUEST,
+  type ClusterInformation,
+  checkpointRequestName,
+  HoldfastError,
+  obstacleText,
+  privateAttribute,
+  rehearse,
+} from '@holdfast/model';
 import type { Check, DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 
@@ -64,6 +72,37 @@ export async function requireSwitchover(
   return { state, plan: plans[0]! };
 }
 
+/** Returns one line for each thing that the demotion of the primary ends or leaves behind. */
+export function switchoverCosts(state: DatabaseState): string[] {
+  return (state.reportOf(state.primary ?? '')?.switchoverCosts ?? []).map((each) => `note: ${each}`);
+}
+
+/** Has the primary write its dirty pages while it still serves clients. A switchover is also safe without that. */
+async function requestCheckpoint(
+  procedure: DatabaseProcedure,
+  before: DatabaseState,
+  node: string,
+): Promise<void> {
+  if (!before.reportOf(node)?.wantsCheckpoint) return;
+  const name = privateAttribute(checkpointRequestName(procedure.id));
+  const request = (value: string | null) =>
+    procedure.client.attribute({ node, name, value, lifetime: 'reboot' });
+  procedure.log(`requesting a checkpoint on ${node}`);
+  procedure.atExit(() => request(null));
+  await request(CHECKPOINT_REQUEST.requested);
+  const isDone = (now: DatabaseState) =>
+    now.attribute(node, name) === CHECKPOINT_REQUEST.done || !now.reportOf(node)?.wantsCheckpoint;
+  try {
+    await procedure.step(`the checkpoint on ${node}`, {
+      failure: (now) => now.failureSince(before, node),
+      missing: (now) => (isDone(now) ? undefined : `the checkpoint on ${node} is not complete`),
+    });
+  } catch (error) {
+    if (!(error instanceof HoldfastError) || error.code !== 'TIMEOUT') throw error;
+    procedure.log(`the checkpoint on ${node} is not complete, so the shutdown takes longer`);
+  }
+}
+
 /** Demotes the primary and promotes a replica. Returns once the result is stable and dependents have moved. */
 export async function switchOver(
   procedure: DatabaseProcedure,
@@ -80,6 +119,8 @@ export async function switchOver(
   };
   const unpromoted = (now: DatabaseState) => (now.primary === to ? undefined : `${to} is not promoted yet`);
   const pending = (action: string | undefined) => action && `the cluster has yet to ${action}`;
+  for (const line of switchoverCosts(before)) procedure.log(line);
+  await requestCheckpoint(procedure, before, from);
   procedure.log(`switching over from ${from} to ${to}`);
   const placement = { preferredPrimary: to };
   // The old primary keeps its high promotion score until its agent has seen the new primary. If a timeout or an

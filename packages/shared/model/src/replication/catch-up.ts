@@ -15,5 +15,6 @@ export function catchUpProblem(
   if (report.role === 'building') return 'is being built';
   if (report.role !== 'replica' || report.upstream !== primary) return 'is not replicating from the primary';
   const { lagMs = 0 } = report;
-  return lagMs > MAX_LAG_MS ? `is ${Math.round(lagMs / 1000)} s behind` : undefined;
+  // A replica that is never promoted may be delayed on purpose.
+  return lagMs > MAX_LAG_MS && !report.neverPromoted ? `is ${Math.round(lagMs / 1000)} s behind` : undefined;
 }

@@ -27,6 +27,7 @@ export interface CopyChoice {
  * may lack a commit. `stalled`: none applies its changes. `lagging`: none is known to be within the lag limit.
  * `outdated`: the data is behind the recorded position. `unrelated`: it belongs to different databases. `recovering`: an
  * instance that is starting may have newer data. `applying`: so may a replica that is still applying its log.
+ * `never-promoted`: only replicas that must never be promoted are left.
  */
 export type ChoiceRefusal =
   | 'primary-lives'
@@ -38,13 +39,14 @@ export type ChoiceRefusal =
   | 'outdated'
   | 'unrelated'
   | 'recovering'
-  | 'applying';
+  | 'applying'
+  | 'never-promoted';
 
 /** The replica chosen for promotion, or the reason why none can be promoted. */
 export type ChosenCopy =
   | {
       readonly kind: 'chosen';
-      /** The node with the most data. If it is stalled, a follower must fetch its data and be promoted instead. */
+      /** The node with the most data. If it cannot be promoted, a follower must fetch its data and be promoted instead. */
       readonly node: string;
       /** Other promotable replicas. They have the same data, or can fetch the rest from the chosen replica. */
       readonly followers: readonly string[];
@@ -112,8 +114,10 @@ function chooseAmongFinal(choice: CopyChoice): ChosenCopy {
     !incomplete && record?.withinLagLimit?.includes(node);
   if (!isCovered && record && acceptsLoss === 'within-lag-limit' && !candidates.some(isWithinLagLimit))
     return refuseForMissingReports(choice, candidates, 'lagging');
-  const promotable = candidates.filter(({ stalled }) => !stalled).map((each) => each.node);
-  if (promotable.length === 0) return refuse('stalled', candidates);
+  const allowed = candidates.filter(({ neverPromoted }) => !neverPromoted);
+  if (allowed.length === 0) return refuse('never-promoted', candidates);
+  const promotable = allowed.filter(({ stalled }) => !stalled).map((each) => each.node);
+  if (promotable.length === 0) return refuse('stalled', allowed);
   const order = [...preferred, ...best.map(({ node }) => node).sort()];
   const node =
     order.find((name) => promotable.includes(name) && best.some((each) => each.node === name)) ?? first.node;
@@ -181,6 +185,7 @@ export function refusalReason({ why, nodes }: Refusal): string {
     diverged: `the histories of ${names} have diverged`,
     'no-data': `no reachable instance has data${waiting}`,
     stalled: `changes are not being applied on ${names}`,
+    'never-promoted': `a constraint forbids the promotion of ${names}`,
     lagging: `no replica is known to be within the lag limit${waiting}`,
     outdated: `the data on ${names} is behind the position in the replication record; check the mounts`,
     unrelated:

@@ -22,6 +22,7 @@ const CONSEQUENCES: Readonly<Record<Obstacle['prevents'], string>> = {
   promotion: 'this instance could not be promoted',
   rebuild: 'this instance could not be rebuilt',
   copy: 'no replica could be built',
+  space: 'this instance could not be rebuilt beside its old data',
 };
 
 /**
@@ -31,36 +32,79 @@ const CONSEQUENCES: Readonly<Record<Obstacle['prevents'], string>> = {
 export function rehearse(reports: readonly CopyReport[]): Rehearsal {
   const primary = reports.find(({ role }) => role === 'primary');
   const obstacles = reports.flatMap((report) =>
-    [...(report.obstacles ?? []), ...mismatches(report, primary)].map((each) => ({
-      ...each,
-      node: report.node,
-    })),
+    [...(report.obstacles ?? []), ...mismatches(report, primary), ...refusals(report, reports)].map(
+      (each) => ({
+        ...each,
+        node: report.node,
+      }),
+    ),
   );
-  const select = (own: Obstacle['prevents'], common: Obstacle['prevents']) => (name: string) =>
-    obstacles.filter(({ prevents, node }) => prevents === common || (prevents === own && node === name));
-  return { obstacles, toPromote: select('promotion', 'failover'), toRebuild: select('rebuild', 'copy') };
+  const select = (own: readonly Obstacle['prevents'][], common: Obstacle['prevents']) => (name: string) =>
+    obstacles.filter(
+      ({ prevents, node }) => prevents === common || (own.includes(prevents) && node === name),
+    );
+  return {
+    obstacles,
+    toPromote: select(['promotion'], 'failover'),
+    toRebuild: select(['rebuild', 'space'], 'copy'),
+  };
+}
+
+/** A replica must admit the other instances, which would follow it, and must itself be admitted by the primary. */
+function refusals(report: CopyReport, reports: readonly CopyReport[]): Obstacle[] {
+  if (report.role !== 'replica') return [];
+  const refusal = ({ refusedBy = [] }: CopyReport, server: CopyReport) =>
+    refusedBy.find(({ node }) => node === server.node)?.reason;
+  const found: Obstacle[] = [];
+  const client = report.neverPromoted
+    ? undefined
+    : reports.find((each) => refusal(each, report) !== undefined);
+  if (client)
+    found.push({
+      prevents: 'promotion',
+      reason: `${client.node} cannot connect to it: ${refusal(client, report)}`,
+    });
+  const primary = reports.find((each) => each.role === 'primary' && refusal(report, each) !== undefined);
+  if (primary)
+    found.push({
+      prevents: 'rebuild',
+      reason: `it cannot connect to ${primary.node}: ${refusal(report, primary)}`,
+    });
+  return found;
 }
 
 /** Compares an instance with the data that it would copy. The primary would copy its own data from its successor. */
 function mismatches(report: CopyReport, primary: CopyReport | undefined): Obstacle[] {
   const { role, series, freeBytes = Number.POSITIVE_INFINITY } = report;
-  const reasons: string[] = [];
-  if (series !== undefined && primary?.series !== undefined && series !== primary.series)
-    reasons.push(
-      `it has version ${series}, and the primary ${primary.series}: install the same on all nodes`,
-    );
+  const found: Obstacle[] = [];
+  if (series !== undefined && primary?.series !== undefined && series !== primary.series) {
+    const reason = `it has version ${series}, and the primary ${primary.series}: install the same on all nodes`;
+    found.push({ prevents: 'rebuild', reason });
+  }
   const neededBytes = primary?.dataBytes ?? report.dataBytes ?? 0;
   // A copy that is in progress has already taken a part of its space.
   if (role !== 'building' && freeBytes < neededBytes) {
     const [needed, free] = [Math.ceil(neededBytes / MEGABYTE), Math.floor(freeBytes / MEGABYTE)];
-    reasons.push(`a new copy of the data needs ${needed} MB, and ${free} MB are free: add disk space`);
+    const reason = `a new copy of the data needs ${needed} MB, and ${free} MB are free: add disk space, or remove the old data first`;
+    found.push({ prevents: 'space', reason });
   }
-  return reasons.map((reason) => ({ prevents: 'rebuild', reason }));
+  return found;
 }
 
-/** Returns the obstacles that need an operator. A large transaction, which only delays a switchover, does not. */
+/** Returns the obstacles that need an operator now. A large transaction and a lack of spare space do not. */
 export function lastingObstacles(reports: readonly CopyReport[]): NodeObstacle[] {
-  return rehearse(reports).obstacles.filter(({ prevents }) => prevents !== 'switchover');
+  return rehearse(reports).obstacles.filter(
+    ({ prevents }) => prevents !== 'switchover' && prevents !== 'space',
+  );
+}
+
+/** Returns the problems of an instance that prevent no step for certain. */
+export function replicaWarnings(report: CopyReport, reports: readonly CopyReport[]): string[] {
+  const { accessRules: own, neverPromoted, warnings = [] } = report;
+  const wanted = reports.find(({ role }) => role === 'primary')?.accessRules;
+  const differs = own !== undefined && wanted !== undefined && own !== wanted && !neverPromoted;
+  const access = 'its rules for client access differ from those of the primary: copy them before a failover';
+  return differs ? [...warnings, access] : [...warnings];
 }
 
 /** Describes an obstacle together with its consequence. */

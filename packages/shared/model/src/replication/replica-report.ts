@@ -13,8 +13,9 @@ const ROLES: readonly ReplicaRole[] = ['primary', 'replica', 'building', 'stoppe
 /**
  * What an obstacle prevents. On any instance, `promotion` and `rebuild` are those of that instance. On the primary,
  * `commits` are its own, `failover` and `switchover` are to any replica, and `copy` is the rebuild of any instance.
+ * `space` is a `rebuild` for which there is no room. Many healthy databases have it, so it causes no warning.
  */
-const STEPS = ['commits', 'failover', 'switchover', 'promotion', 'rebuild', 'copy'] as const;
+const STEPS = ['commits', 'failover', 'switchover', 'promotion', 'rebuild', 'copy', 'space'] as const;
 
 /** Something that an agent has found in the way of a step, or that it could not verify. */
 export interface Obstacle {
@@ -54,10 +55,15 @@ export interface CopyReport {
    * record has this revision. Only reports with this field count for a promotion.
    */
   readonly cutAt?: number;
-  /** The replica may have lost commits that it acknowledged, so its position does not prove that it has them all. */
+  /**
+   * The replica may have lost commits that it acknowledged, so its position does not prove that it has them all. On a
+   * primary: a part of its files is missing, so no other instance may give up its data.
+   */
   readonly incomplete?: true;
   /** The replica does not apply the changes that it has received, so it cannot be promoted. */
   readonly stalled?: true;
+  /** The replica must never be promoted. No failover, synchronous commit or drain relies on it. */
+  readonly neverPromoted?: true;
   /** The replica has stopped receiving, and is still applying `lag`. It reports its final position afterwards. */
   readonly applying?: true;
   /** The server is starting, and will soon report a position that may be ahead of all others. */
@@ -75,6 +81,20 @@ export interface CopyReport {
   readonly notes?: readonly string[];
   /** What the agent has found on its own node. `rehearse` adds what only a comparison of the nodes shows. */
   readonly obstacles?: readonly Obstacle[];
+  /** Problems that need an operator, but keep the instance from nothing. */
+  readonly warnings?: readonly string[];
+  /** The other instances that refuse the connection with which this one would replicate from them. */
+  readonly refusedBy?: readonly { readonly node: string; readonly reason: string }[];
+  /** The address from which the other instances see this one connect. */
+  readonly seenAs?: string;
+  /** A digest of the rules by which the server admits clients, if they are not replicated. */
+  readonly accessRules?: string;
+  /** What a demotion of this primary would end or leave behind, such as `3 client sessions`. */
+  readonly switchoverCosts?: readonly string[];
+  /** A checkpoint would shorten the primary's shutdown. See `checkpointRequestName`. */
+  readonly wantsCheckpoint?: true;
+  /** A stop of the primary would first have to archive a backlog of its log. */
+  readonly archiving?: true;
   /** The release series of the server, if data can be copied only within one. */
   readonly series?: string;
   /** Size of a copy of this instance's data. */
@@ -122,6 +142,15 @@ export function replicaReportToText(report: CopyReport): string {
     hazards: report.hazards?.join('\n') || undefined,
     notes: report.notes?.join('\n') || undefined,
     obstacles: report.obstacles?.map(obstacleToText).join('\n') || undefined,
+    neverPromoted: report.neverPromoted && '1',
+    warnings: report.warnings?.map(oneLine).join('\n') || undefined,
+    refusedBy:
+      report.refusedBy?.map(({ node, reason }) => oneLine(`${node} ${reason}`)).join('\n') || undefined,
+    seenAs: report.seenAs,
+    accessRules: report.accessRules,
+    switchoverCosts: report.switchoverCosts?.map(oneLine).join('\n') || undefined,
+    wantsCheckpoint: report.wantsCheckpoint && '1',
+    archiving: report.archiving && '1',
     series: report.series,
     dataBytes: report.dataBytes?.toString(),
     freeBytes: report.freeBytes?.toString(),
@@ -166,6 +195,14 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(fields.hazards ? { hazards: fields.hazards.split('\n') } : {}),
     ...(fields.notes ? { notes: fields.notes.split('\n') } : {}),
     ...(fields.obstacles ? { obstacles: fields.obstacles.split('\n').map(obstacleFromText) } : {}),
+    ...(fields.neverPromoted === '1' ? { neverPromoted: true } : {}),
+    ...(fields.warnings ? { warnings: fields.warnings.split('\n') } : {}),
+    ...(fields.refusedBy ? { refusedBy: fields.refusedBy.split('\n').map(refusalFromText) } : {}),
+    ...(fields.seenAs === undefined ? {} : { seenAs: fields.seenAs }),
+    ...(fields.accessRules === undefined ? {} : { accessRules: fields.accessRules }),
+    ...(fields.switchoverCosts ? { switchoverCosts: fields.switchoverCosts.split('\n') } : {}),
+    ...(fields.wantsCheckpoint === '1' ? { wantsCheckpoint: true } : {}),
+    ...(fields.archiving === '1' ? { archiving: true } : {}),
     ...(fields.series === undefined ? {} : { series: fields.series }),
     ...(isCount(fields.dataBytes) ? { dataBytes: Number(fields.dataBytes) } : {}),
     ...(isCount(fields.freeBytes) ? { freeBytes: Number(fields.freeBytes) } : {}),
@@ -180,7 +217,16 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
 }
 
 function obstacleToText({ prevents, reason }: Obstacle): string {
-  return `${prevents}:${reason.replaceAll('\n', ' ')}`;
+  return `${prevents}:${oneLine(reason)}`;
+}
+
+function oneLine(text: string): string {
+  return text.replaceAll('\n', ' ');
+}
+
+function refusalFromText(text: string): { node: string; reason: string } {
+  const [node = '', ...words] = text.split(' ');
+  return { node, reason: words.join(' ') };
 }
 
 /** An obstacle of a kind that only a later version knows must still end "safe to lose". */

@@ -40,8 +40,8 @@ function hasStaleSession({ session, position = {} }: CopyReport, { since }: Repl
 }
 
 /**
- * Returns the nodes of which any one can fail without losing an acknowledged commit or the ability to write, and
- * can be rebuilt afterwards if that is necessary.
+ * Returns the nodes of which any one can fail without losing an acknowledged commit or the ability to write.
+ * Whether the node could be rebuilt afterwards is a separate question, which `rehearse` answers.
  * @param unmonitored nodes whose reports may be stale, and whose agents would not react to a failure
  */
 export function safeToLose(
@@ -56,10 +56,10 @@ export function safeToLose(
   if (!choice || !primary) return [];
   const others = reports.filter((each) => each !== primary).map(({ node }) => node);
   const canFailOver = choice.kind === 'chosen' && !isStaleReport(primary, nowMs);
-  const { obstacles, toRebuild } = rehearse(reports);
+  const { obstacles } = rehearse(reports);
   // A primary that does not commit may need any of its replicas.
   const spare = obstacles.some(({ prevents }) => prevents === 'commits') ? [] : others;
-  return [...(canFailOver ? [primary.node] : []), ...spare].filter((node) => toRebuild(node).length === 0);
+  return [...(canFailOver ? [primary.node] : []), ...spare];
 }
 
 /**

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import {
   type CopyReport,
+  catchUpProblem,
   chooseCopy,
+  lastingObstacles,
   type Obstacle,
   promotedRecord,
   rehearse,
@@ -29,12 +31,14 @@ describe('the nodes that are safe to lose', () => {
     ['a large transaction', pair(obstacle('switchover')), ['n1', 'n2']],
     ['a replica outside the cluster', pair(obstacle('failover')), ['n2']],
     ['commits that hang', pair(obstacle('commits')), ['n1']],
-    ['data that cannot be copied', pair(obstacle('copy')), []],
+    ['data that cannot be copied', pair(obstacle('copy')), ['n1', 'n2']],
     ['a replica that cannot be promoted', pair({}, obstacle('promotion')), ['n2']],
-    ['a replica that cannot be rebuilt', pair({}, obstacle('rebuild')), ['n1']],
-    ['another release series', pair({ series: '8.0' }, { series: '8.4' }), ['n1']],
-    ['no space on the replica', pair({ dataBytes: 10 }, { dataBytes: 1, freeBytes: 9 }), ['n1']],
-    ['no space on the primary', pair({ dataBytes: 10, freeBytes: 9 }), ['n2']],
+    ['a replica that cannot be rebuilt', pair({}, obstacle('rebuild')), ['n1', 'n2']],
+    ['another release series', pair({ series: '8.0' }, { series: '8.4' }), ['n1', 'n2']],
+    ['no space on the replica', pair({ dataBytes: 10 }, { dataBytes: 1, freeBytes: 9 }), ['n1', 'n2']],
+    ['no space on the primary', pair({ dataBytes: 10, freeBytes: 9 }), ['n1', 'n2']],
+    ['a replica that is never promoted', pair({}, { neverPromoted: true }), ['n2']],
+    ['a replica that refuses the primary', pair({ refusedBy: [{ node: 'n2', reason: 'no' }] }), ['n2']],
   ])('with %s', (_case, reports, expected) => {
     expect(safeToLose(record, reports, 1)).toEqual(expected);
   });
@@ -42,6 +46,34 @@ describe('the nodes that are safe to lose', () => {
   test('exclude the primary if a later version reports an unknown kind of obstacle', () => {
     const report = replicaReportFromText('n1', 'role=primary atMs=1 obstacles=future:why');
     expect(safeToLose(record, pair({ ...report }), 1)).toEqual(['n2']);
+  });
+});
+
+test.each([
+  ['data that cannot be copied', pair(obstacle('copy')), true],
+  ['another release series', pair({ series: '8.0' }, { series: '8.4' }), true],
+  ['a primary that refuses the replica', pair({}, { refusedBy: [{ node: 'n1', reason: 'no' }] }), true],
+  ['no space', pair({ dataBytes: 10 }, { dataBytes: 1, freeBytes: 9 }), false],
+])('a rebuild is prevented by %s', (_case, reports, warns) => {
+  expect(rehearse(reports).toRebuild('n2')).toHaveLength(1);
+  expect(lastingObstacles(reports)).toHaveLength(warns ? 1 : 0);
+});
+
+test('a replica that is never promoted may be delayed, and hands its newer data to another', () => {
+  const cut = { role: 'replica', atMs: 1, cutAt: record.revision } as const;
+  const marked: CopyReport = {
+    ...cut,
+    node: 'n3',
+    position,
+    neverPromoted: true,
+    upstream: 'n1',
+    lagMs: 1e6,
+  };
+  const other: CopyReport = { ...cut, node: 'n2', position: { wal: { ...position.wal, at: 8n } } };
+  expect(catchUpProblem(marked, 'n1', 1)).toBeUndefined();
+  expect(chooseCopy({ record, reports: [other, marked], expected: [], acceptsLoss: false })).toMatchObject({
+    node: 'n3',
+    followers: ['n2'],
   });
 });
 
@@ -57,6 +89,14 @@ test('the facts of a rehearsal survive the encoding of a report', () => {
     freeBytes: 2,
     lagBytes: 3n,
     applying: true,
+    neverPromoted: true,
+    warnings: ['one', 'two'],
+    refusedBy: [{ node: 'n3', reason: 'no password: none' }],
+    seenAs: '::1',
+    accessRules: 'abc',
+    switchoverCosts: ['a session'],
+    wantsCheckpoint: true,
+    archiving: true,
   } as const;
   for (const report of pair(facts))
     expect(replicaReportFromText(report.node, replicaReportToText(report))).toEqual(report);

@@ -1,4 +1,4 @@
-import { requireSwitchover, switchOver } from '@holdfast/admin';
+import { requireSwitchover, switchOver, switchoverCosts } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 
@@ -32,7 +32,11 @@ export class DbSwitchover extends DatabaseCommand {
           procedure,
           flags.to,
         );
-        if (flags['dry-run']) return this.printLines(`would switch over from ${plan.from} to ${plan.to}`);
+        if (flags['dry-run'])
+          return this.printLines(
+            `would switch over from ${plan.from} to ${plan.to}`,
+            ...switchoverCosts(state),
+          );
         await switchOver(procedure, state, plan);
         primary = plan.to;
       },
