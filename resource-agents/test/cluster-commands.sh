@@ -39,6 +39,7 @@ case ${0##*/} in
     flock 9
     case $given in
       *--query*crm_config) cat "$state/options" 2> /dev/null; exit 0 ;;
+      *--query*constraints | *--query*resources) cat "$state/$(valueOf --scope "$@")" 2> /dev/null; exit 0 ;;
       *--query*) exit 0 ;;
       *--delete*) rm -f "$state/options"; exit ;;
       *--create*) [ ! -e "$state/record" ] || exit 108 ;;

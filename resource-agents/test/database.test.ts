@@ -2,8 +2,9 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
+import { PROGRAMS } from './postgres-node.ts';
 
 const agents = new BuiltAgents();
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
@@ -54,6 +55,46 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     await agents.expectCode('database', 'monitor', parameters, 7);
     sh(`mv ${pgdata}.gone ${pgdata}`);
     await agents.expectCode('database', 'monitor', parameters, 7);
+  }, 90_000);
+
+  test('that refuses the query or lacks a tablespace is degraded, and does not start without the latter', async () => {
+    const monitor = () =>
+      agents.run(
+        'database',
+        'monitor',
+        { ...parameters, OCF_CHECK_LEVEL: '10', CRM_meta_interval: '10000' },
+        { intervalMs: 10_000 },
+      );
+    await agents.expectCode('database', 'start', parameters, 0);
+    sh(
+      `sed -i '1i local all all reject' ${pgdata}/pg_hba.conf; kill -HUP $(head -1 ${pgdata}/postmaster.pid)`,
+    );
+    await expect.poll(monitor).toMatchObject({ rcCode: 190, exitReason: expect.stringContaining('pg_hba') });
+    sh(`sed -i 1d ${pgdata}/pg_hba.conf; kill -HUP $(head -1 ${pgdata}/postmaster.pid)`);
+    sh(`ln -s ${agents.directory}/unmounted ${pgdata}/pg_tblspc/99999`);
+    await expect
+      .poll(monitor)
+      .toMatchObject({ rcCode: 190, exitReason: expect.stringContaining('unmounted') });
+    await agents.expectCode('database', 'stop', parameters, 0);
+    expect((await agents.expectCode('database', 'start', parameters, 1)).exitReason).toContain(
+      'mount its volume',
+    );
+    rmSync(`${pgdata}/pg_tblspc/99999`);
+  }, 90_000);
+
+  test('leaves alone a server in a container that has the same data directory', async () => {
+    const [root, own] = [join(agents.directory, 'root'), join(agents.directory, 'contained')];
+    sh(`mkdir ${root} && install -d -o postgres -m 700 ${own} && cp -a ${pgdata}/. ${own}`);
+    const start = `setpriv --reuid=postgres --regid=postgres --clear-groups ${PROGRAMS}/pg_ctl start -D ${pgdata} -l ${pgdata}/log`;
+    // The new root has the host's directories, and other data at the same path.
+    sh(`unshare -m sh -c 'set -e; mount -t tmpfs none ${root}; cd ${root}
+      for each in /bin /lib /lib64 /usr /etc /dev; do [ ! -e $each ] || { mkdir .$each; mount --rbind $each .$each; }; done
+      mkdir -p .${pgdata}; mount --bind ${own} .${pgdata}
+      chroot . ${start} -o "-k ${pgdata} -c listen_addresses="'`);
+    onTestFinished(() => void sh(`kill -QUIT $(head -1 ${own}/postmaster.pid) || true`));
+    await agents.expectCode('database', 'monitor', parameters, 7);
+    await agents.expectCode('database', 'stop', parameters, 0);
+    expect(sh(`psql -h ${own} -U postgres -Atc 'select 1' 2>&1 || true`)).toMatch(/^1$|Peer authentication/m);
   }, 90_000);
 
   test('that hangs fails its monitor and can be stopped', async () => {

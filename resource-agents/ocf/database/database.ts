@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type AgentContext,
@@ -5,10 +6,14 @@ import {
   ArgumentError,
   type CommandResult,
   defineAgent,
+  EXIT_CODE,
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { directoryState, makeDatabase } from '../../shared/database/new-database.ts';
+import { recordFirstStart, requireFirstStart } from '../../shared/database/first-start.ts';
+import { missingFilesReason } from '../../shared/database/missing-files.ts';
+import { directoryState, isBeingCreated, makeDatabase } from '../../shared/database/new-database.ts';
+import { isRefusal, pingServer } from '../../shared/database/postgres-refusal.ts';
 import {
   configurationFile,
   makeSocketDirectory,
@@ -21,6 +26,7 @@ import {
   programDirectory,
   runAsServerUser,
 } from '../../shared/database/server-programs.ts';
+import { setAside } from '../../shared/database/set-aside.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import {
   failWhileRunning,
@@ -52,9 +58,10 @@ const PARAMETERS = {
   initdb: parameter.boolean({
     text: 'Initialize an empty data directory',
     longText:
-      'Run initdb at start if the data directory is empty or an earlier initdb was interrupted. Off by default, ' +
-      'so that an empty database does not hide a missing mount.',
+      'Run initdb at the first start if the data directory is empty or an earlier initdb was interrupted. Off by ' +
+      'default, so that an empty database does not hide a missing mount.',
     default: false,
+    reloadable: true,
   }),
   port: parameter.integer({ text: 'Port', default: 5432, min: 1, max: 65_535 }),
   listen: parameter.string({
@@ -74,7 +81,11 @@ const PARAMETERS = {
       'or else the file under /etc/postgresql (Debian, Ubuntu) that refers to this data directory.',
   }),
   options: parameter.string({ text: 'Additional command-line options for postgres', default: '' }),
-  database: parameter.string({ text: 'Database for the monitor query', default: 'postgres' }),
+  database: parameter.string({
+    text: 'Database for the monitor query',
+    default: 'postgres',
+    reloadable: true,
+  }),
   logfile: parameter.string({
     text: 'Log file',
     longText:
@@ -131,18 +142,27 @@ export const database = defineAgent({
       );
     }
     const ready = await runPgIsReady(context).catch(failWhileRunning);
-    if (ready.code === PG_ISREADY_REJECTING)
-      throw new AgentError('the server is starting up, shutting down or in recovery');
+    if (ready.code === PG_ISREADY_REJECTING) {
+      if (isShuttingDown(context)) throw new AgentError('the server is shutting down');
+      // A restart would only begin the recovery again, here or on another node.
+      throw warning(context, 'the server is in recovery, and does not accept connections yet');
+    }
     if (ready.code !== 0)
       throw new AgentError(`the server (PID ${pid}) is running but does not accept connections`);
     if (context.checkLevel >= 10) await query(context);
+    const missing = context.intervalMs > 0 ? missingFilesReason(context.parameters.pgdata) : undefined;
+    if (missing !== undefined) throw warning(context, missing);
     return 'running';
   },
+
+  reload: async () => undefined,
 
   async start(context) {
     const { pgdata, listen, options, logfile } = context.parameters;
     // `validate` has ensured that a database is missing here only if `initdb` is set and there is no user data.
-    if (directoryState(pgdata) !== 'database') await makeDatabase(context);
+    if (directoryState(pgdata) !== 'database') await initialize(context);
+    const missing = missingFilesReason(pgdata);
+    if (missing !== undefined) throw new AgentError(missing);
     await makeSocketDirectory(context);
     const config = configurationFile(context);
     removeStaleLocks(pgdata, socketDirectory(context), context.parameters.port);
@@ -172,17 +192,40 @@ export const database = defineAgent({
       return false;
     });
     if (!serves) throw new AgentError(`timed out waiting for the server to accept connections; see ${log}`);
+    if (context.parameters.initdb) await recordFirstStart(context, pgdata);
   },
 
   stop: stopPostgres,
 });
+
+async function initialize(context: Context): Promise<void> {
+  const { pgdata } = context.parameters;
+  await requireFirstStart(context, pgdata);
+  // Only the remains of the agent's own initdb are certain to hold nothing.
+  if (directoryState(pgdata) === 'unfinished' && !isBeingCreated(pgdata))
+    context.log('warn', `moved the unfinished data directory to ${setAside(pgdata)}`);
+  await makeDatabase(context);
+}
+
+/** Returns the error for a problem that no restart cures. Only a recurring monitor can report that without failing. */
+function warning(context: Context, problem: string): AgentError {
+  return new AgentError(problem, context.intervalMs > 0 ? EXIT_CODE.degraded : EXIT_CODE.generic);
+}
+
+function isShuttingDown({ parameters }: Context): boolean {
+  return /^stopping/m.test(readFileSync(join(parameters.pgdata, 'postmaster.pid'), 'utf8'));
+}
+
+function endpointOf(context: Context): string[] {
+  return ['-h', socketDirectory(context), '-p', port(context)];
+}
 
 function port(context: Context): string {
   return String(context.parameters.port);
 }
 
 function runPgIsReady(context: Context): Promise<CommandResult> {
-  return runAsServerUser(context, 'pg_isready', ['-q', '-h', socketDirectory(context), '-p', port(context)]);
+  return pingServer(context, endpointOf(context));
 }
 
 async function pidFileNeverAppears(context: Context): Promise<boolean> {
@@ -192,10 +235,13 @@ async function pidFileNeverAppears(context: Context): Promise<boolean> {
 
 async function query(context: Context): Promise<void> {
   const { database: name } = context.parameters;
-  const args = ['-h', socketDirectory(context), '-p', port(context), '-d', name, '-Atqc', 'select 1'];
+  const args = [...endpointOf(context), '-d', name, '-XwAtqc', 'select 1'];
   const result = await runAsServerUser(context, 'psql', args, context.remainingMs);
-  if (result.code !== 0 || result.stdout.trim() !== '1')
-    throw new AgentError(`the monitor query failed: ${lastLine(result)}`);
+  if (result.code === 0 && result.stdout.trim() === '1') return;
+  const problem = `the monitor query failed: ${lastLine(result)}`;
+  throw (await isRefusal(context, result, endpointOf(context)))
+    ? warning(context, problem)
+    : new AgentError(problem);
 }
 
 /** Quotes a string for the shell, through which pg_ctl passes the server options. */

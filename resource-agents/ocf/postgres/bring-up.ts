@@ -1,9 +1,19 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
+import {
+  ANOTHER_DATABASE,
+  DAMAGE,
+  type Damage,
+  destructionProblem,
+  isAnotherDatabase,
+} from '../../shared/database/known-damage.ts';
+import { missingFilesReason } from '../../shared/database/missing-files.ts';
+import { neverPromotedOf, refreshNeverPromoted } from '../../shared/database/never-promoted.ts';
 import { directoryState, isBeingCreated } from '../../shared/database/new-database.ts';
 import { finishSetAside, setAside } from '../../shared/database/set-aside.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import { reloadedContext, saveParameters } from '../../shared/processes/background-context.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
 import {
@@ -22,18 +32,28 @@ import {
   divergedWal,
   hasReplayedPastFork,
   keepDivergedWal,
+  mayRestoreLostWal,
   walPastFork,
 } from './lost-wal.ts';
-import type { Context } from './parameters.ts';
+import { type Context, PARAMETERS } from './parameters.ts';
 import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-standby.ts';
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
-import { checkRebuild } from './rehearsal-facts.ts';
-import { prepareForRewind } from './remote-primary.ts';
-import { dropHalfRewound, isHalfRewound, rewindTo, setDataAside, wasShutDownCleanly } from './rewind.ts';
-import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
+import { unfinishedRecoveryReason } from './recovery-target.ts';
+import { checkRebuild, PostponedError } from './rehearsal-facts.ts';
+import { missingOnPrimary, prepareForRewind } from './remote-primary.ts';
+import {
+  dropHalfRewound,
+  isHalfRewound,
+  rewindTo,
+  setDataAside,
+  UnrewindableError,
+  wasShutDownCleanly,
+} from './rewind.ts';
+import { damageInLog, endOfServerLog } from './server-log.ts';
 import { becomeStandby, isStandby, readServerStatus } from './server-status.ts';
-import { acceptsQueries, logOf, startServer } from './start-server.ts';
+import { answersQueries, logOf, startServer } from './start-server.ts';
 import { clearWaiting, offerStoppedPrimary } from './stopped-primary.ts';
+import { finishArchiving } from './wal-archive.ts';
 
 /** Polling interval of the bring-up loop. */
 const PAUSE_MS = 300;
@@ -46,6 +66,8 @@ const LONG_RECOVERY_MS = 60_000;
 /** Number of attempts before a failure is reported to the cluster. */
 const ATTEMPTS = 3;
 const RETRY_MS = 5000;
+/** The longest pause of a repair that waits for another node. Each attempt scans the WAL. */
+const POSTPONED_MS = 30_000;
 const LOST_COMMITS =
   'this instance has commits that the primary lacks, although the promotion was recorded as lossless; ' +
   'check the mounts, or move its data aside with `holdfast db reinit`';
@@ -85,6 +107,7 @@ export async function startBringUp(context: Context, need?: Repair, delayMs = 0)
   rmSync(failurePath(context), { force: true });
   resetStallTimer(context);
   clearWaiting(context);
+  saveParameters(context);
   const args = ['--no-warnings', process.argv[1] ?? '', 'bring-up', ...(need ? [need] : [])];
   // Wait in a shell, because starting Node is most of the load that the delay is meant to postpone.
   const delayed = ['-c', `sleep ${delayMs / 1000}; exec "$0" "$@"`, process.execPath, ...args];
@@ -95,13 +118,33 @@ export async function startBringUp(context: Context, need?: Repair, delayMs = 0)
   });
 }
 
+/** The outcome of a bring-up step. */
+type Step =
+  | { readonly kind: 'running' | 'again' }
+  | { readonly kind: 'waiting'; readonly reason: string; readonly pauseMs: number }
+  /** The server cannot follow on its data. */
+  | { readonly kind: 'damaged'; readonly damage: Damage };
+
+/** A repair that is due. With `mustChange`, the data is rebuilt if it needs no rewind. */
+interface PendingRepair {
+  readonly damage: Damage;
+  readonly mustChange: boolean;
+}
+
+const REPAIRS: Partial<Record<NonNullable<Repair>, PendingRepair>> = {
+  rewind: { damage: 'diverged', mustChange: false },
+  renew: { damage: 'log-removed', mustChange: true },
+};
+
 /** Returns once the server is running as a standby. @throws AgentError if that cannot be achieved */
-export async function bringUp(context: Context, need: Repair): Promise<void> {
+export async function bringUp(first: Context, need: Repair): Promise<void> {
+  let context = first;
+  await (need ? stopPostgres(context, STOP_TIMEOUT_MS) : finishArchiving(context));
   const startMs = performance.now();
-  if (need) await stopPostgres(context, STOP_TIMEOUT_MS);
-  let pendingRepair = need === 'restart' ? undefined : need;
+  let repair = need && REPAIRS[need];
   let wasRebuilt = need === 'renew';
-  for (let failures = 0; ; ) {
+  for (let failures = 0, postponements = 0; ; ) {
+    context = reloadedContext(PARAMETERS, context);
     // The server's role cannot be determined while the cluster is unavailable, so retry.
     const view = await readClusterView(context).catch(() => undefined);
     if (!view) {
@@ -109,28 +152,20 @@ export async function bringUp(context: Context, need: Repair): Promise<void> {
       continue;
     }
     try {
-      const waitsFor = await nextStep(context, view, {
-        need: pendingRepair,
-        waitedMs: performance.now() - startMs,
-        mayResume: need === undefined,
+      const progress = { repair, waitedMs: performance.now() - startMs, mayResume: need === undefined };
+      const step = await nextStep(context, view, progress).catch((error): Step => {
+        if (!(error instanceof PostponedError)) throw error;
+        // The pauses differ, so that two nodes that wait for each other do not try again together.
+        const pauseMs = Math.min(POSTPONED_MS, RETRY_MS * ++postponements) * (0.5 + Math.random());
+        return waiting(error.message, pauseMs);
       });
-      if (waitsFor === undefined) break;
-      if (waitsFor === 'again') pendingRepair = undefined;
-      else if (waitsFor === 'renew') {
-        if (wasRebuilt)
-          throw new AgentError(`the server exited during startup; see ${logOf(context)} and the server log`);
-        wasRebuilt = true;
-        pendingRepair = 'renew';
-      } else {
-        const flag = waitsFor === LOST_COMMITS ? { hasLostCommits: true as const } : {};
-        await publishReport(view, {
-          role: roleWhileDown(context),
-          atMs: Date.now(),
-          trouble: waitsFor,
-          ...flag,
-        });
-      }
-      await pause(PAUSE_MS);
+      if (step.kind === 'running') break;
+      if (step.kind === 'waiting') await reportWaiting(context, view, step);
+      else if (step.kind !== 'damaged') repair = undefined;
+      else if (wasRebuilt)
+        throw new AgentError(`the server exited during startup; see ${logOf(context)} and the server log`);
+      else [wasRebuilt, repair] = [true, { damage: step.damage, mustChange: true }];
+      await pause(step.kind === 'waiting' ? step.pauseMs : PAUSE_MS);
     } catch (error) {
       failures++;
       context.log('error', error instanceof Error ? error.message : String(error));
@@ -138,90 +173,128 @@ export async function bringUp(context: Context, need: Repair): Promise<void> {
       await pause(RETRY_MS);
     }
   }
-  await reconcileStandby(context, await readServerStatus(context));
+  // The monitors report a server that refuses the agent.
+  const facts = await readServerStatus(context).catch(() => undefined);
+  await refreshNeverPromoted(context);
+  if (facts) await reconcileStandby(context, await readClusterView(context), facts);
 }
 
-/**
- * Performs one bring-up step. Returns a reason to wait, `again` after making progress, `renew` if the server cannot
- * follow on its data, or undefined once it is running.
- */
+function waiting(reason: string, pauseMs = PAUSE_MS): Step {
+  return { kind: 'waiting', reason, pauseMs };
+}
+
+async function reportWaiting(
+  context: Context,
+  view: ClusterView,
+  { reason: trouble, pauseMs }: Extract<Step, { kind: 'waiting' }>,
+): Promise<void> {
+  await refreshNeverPromoted(context);
+  // A postponed repair has replaced the report that the view shows.
+  await publishReport(pauseMs === PAUSE_MS ? view : await readClusterView(context), {
+    role: roleWhileDown(context),
+    atMs: Date.now(),
+    trouble,
+    ...neverPromotedOf(context),
+    ...(trouble === LOST_COMMITS && { hasLostCommits: true }),
+  });
+}
+
+/** Performs one bring-up step. @throws PostponedError, AgentError */
 async function nextStep(
   context: Context,
   view: ClusterView,
   {
-    need,
+    repair,
     waitedMs,
     mayResume,
-  }: { readonly need: Repair; readonly waitedMs: number; readonly mayResume: boolean },
-): Promise<string | undefined> {
+  }: { readonly repair: PendingRepair | undefined; readonly waitedMs: number; readonly mayResume: boolean },
+): Promise<Step> {
   const { record, node, primary } = view;
-  const connection = primary && connectionTo(context, view, primary.node);
   const { pgdata } = context.parameters;
   // Only the operator ends this state, by restarting the instance.
-  if (view.own?.hasLostCommits) return LOST_COMMITS;
+  if (view.own?.hasLostCommits) return waiting(LOST_COMMITS);
   finishSetAside(pgdata);
-  if (isHalfRewound(context)) await checkRebuild(context, view);
+  if (isHalfRewound(context) && directoryState(pgdata) !== 'empty')
+    await checkRebuild(context, view, 'unfinished');
   const dropped = dropHalfRewound(context);
   if (dropped) await noteInHistory(context, `moved the partly rewound data directory to ${dropped}`);
-  const state = directoryState(pgdata);
-  if (state === 'other')
-    throw new AgentError(`${pgdata} is not empty and is not a PostgreSQL data directory`);
-  if (state !== 'database') {
-    if (connection === undefined)
-      return 'the data directory has no database, and there is no primary to copy it from';
-    // These are the remains of an initdb that the agent did not start, so move them aside instead of deleting them.
-    if (state === 'unfinished' && !isBeingCreated(pgdata)) {
-      await checkRebuild(context, view);
-      await noteInHistory(context, `moved the unfinished data directory to ${setAside(pgdata)}`);
-    }
-    await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
-    await createReplica(context, connection);
-    return 'again';
+  if (directoryState(pgdata) !== 'database') return fillDirectory(context, view);
+  const obstacle = await startObstacle(context, view);
+  if (obstacle !== undefined) {
+    // A server that was started by hand must not stay a second primary.
+    if (primary && !isStandby(context)) await stopPostgres(context, STOP_TIMEOUT_MS);
+    await view.board.setPromotionScore(undefined);
+    return waiting(obstacle, RETRY_MS);
   }
-  if (mayResume && waitedMs < RESUME_MS && (await offerStoppedPrimary(context, view))) return 'again';
+  if (mayResume && waitedMs < RESUME_MS && (await offerStoppedPrimary(context, view)))
+    return { kind: 'again' };
   clearWaiting(context);
   const wasPrimary = !isStandby(context);
-  const mayDiffer = need !== undefined || (wasPrimary && record !== undefined && record.primary !== node);
-  if (mayDiffer) {
+  if (repair || (wasPrimary && record !== undefined && record.primary !== node)) {
     // Stop a server that was started by hand: it would be a second primary, and pg_rewind needs it stopped.
     if (postmasterPid(pgdata) !== undefined) await stopPostgres(context, STOP_TIMEOUT_MS);
-    if (!primary?.position || connection === undefined)
-      return 'another instance was promoted but is not responding';
+    if (!primary?.position) return waiting('another instance was promoted but is not responding');
     const diverged = await divergedWal(context, view);
-    if (diverged?.isUnexplained) return LOST_COMMITS;
-    const holder = view.reports.find(({ hasLostCommits }) => hasLostCommits);
-    // Pause, because each attempt scans the WAL.
-    if (holder)
-      return pause(RETRY_MS).then(
-        () => `the repair waits, because ${holder.node} has commits that the primary lacks`,
-      );
-    await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
-    await rejoinPrimary(context, view, connection, { need, diverged });
-    return 'again';
+    if (diverged?.isUnexplained) return waiting(LOST_COMMITS);
+    const due = repair ?? { damage: 'diverged', mustChange: false };
+    await rejoinPrimary(context, view, primary.node, { ...due, diverged });
+    return { kind: 'again' };
   }
   const hasCrashed = wasPrimary && (await readControl(context)).state !== 'shut down';
   // A synchronous standby has every commit, and promoting it is faster than crash recovery.
   const yields = context.parameters.on_crash === 'switch' && (record?.acknowledgement.count ?? 0) > 0;
   if (hasCrashed && yields && waitedMs < TAKEOVER_WAIT_MS)
-    return 'the server crashed; waiting for a standby to take over';
-  return (await stepIfAhead(context, view)) ?? ((await startStandby(context, view)) ? undefined : 'renew');
+    return waiting('the server crashed; waiting for a standby to take over');
+  return (await stepIfAhead(context, view)) ?? startStandby(context, view);
+}
+
+/** Builds a replica in a directory that holds no database. */
+async function fillDirectory(context: Context, view: ClusterView): Promise<Step> {
+  const { pgdata } = context.parameters;
+  const { board, primary } = view;
+  const state = directoryState(pgdata);
+  if (state === 'other')
+    throw new AgentError(`${pgdata} is not empty and is not a PostgreSQL data directory`);
+  if (!primary) return waiting('the data directory has no database, and there is no primary to copy it from');
+  if (primary.incomplete) return waiting(`the data of ${primary.node} is incomplete, and is not copied`);
+  // These are the remains of an initdb that the agent did not start, so move them aside instead of deleting them.
+  if (state === 'unfinished' && !isBeingCreated(pgdata)) {
+    await checkRebuild(context, view, 'unfinished');
+    await noteInHistory(context, `moved the unfinished data directory to ${setAside(pgdata)}`);
+  }
+  await board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
+  await createReplica(context, connectionTo(context, view, primary.node));
+  markAsStandby(context);
+  return { kind: 'again' };
+}
+
+/** Returns why the data must be neither started nor changed until an operator has acted. */
+async function startObstacle(context: Context, { primary }: ClusterView): Promise<string | undefined> {
+  const missing = missingFilesReason(context.parameters.pgdata);
+  if (missing !== undefined) return missing;
+  if (primary?.position) {
+    const own = { [(await readControl(context)).system]: { at: 0n, branches: [] } };
+    if (isAnotherDatabase(own, primary)) return ANOTHER_DATABASE;
+  }
+  return unfinishedRecoveryReason(context);
 }
 
 /** Keeps a standby from serving changes that a promotion has left behind. Returns undefined if it may start. */
-async function stepIfAhead(context: Context, view: ClusterView): Promise<string | undefined> {
-  const repair = view.primary
-    ? 'renew'
-    : 'this data and that of the last promotion have diverged; waiting for a primary';
+async function stepIfAhead(context: Context, view: ClusterView): Promise<Step | undefined> {
+  const repair: Step = view.primary
+    ? { kind: 'damaged', damage: 'diverged' }
+    : waiting('this data and that of the last promotion have diverged; waiting for a primary');
   if (await hasReplayedPastFork(context, view)) return repair;
   const found = await walPastFork(context, view);
-  if (found.length === 0) return undefined;
+  if (found.length === 0 && !(await mayRestoreLostWal(context, view))) return undefined;
   // Every failover leaves a fork, so unreadable WAL is no sign of commits. It is replayed to find out, never skipped.
   const unread = found.filter(({ range }) => range?.last === undefined);
   const withCommits = found.filter((each) => !unread.includes(each) && each.bytes > 0n);
-  if (withCommits.some(({ isUnexplained }) => isUnexplained)) return LOST_COMMITS;
+  if (withCommits.some(({ isUnexplained }) => isUnexplained)) return waiting(LOST_COMMITS);
   for (const each of withCommits) await keepDivergedWal(context, view, each);
   markAsStandby(context);
-  if (!(await replayInIsolation(context, unread.at(-1)?.range?.timeline))) return 'renew';
+  const damage = await replayInIsolation(context, unread.at(-1)?.range?.timeline);
+  if (damage) return { kind: 'damaged', damage };
   return (await hasReplayedPastFork(context, view)) ? repair : undefined;
 }
 
@@ -229,52 +302,63 @@ async function stepIfAhead(context: Context, view: ClusterView): Promise<string 
 async function rejoinPrimary(
   context: Context,
   view: ClusterView,
-  connection: string,
-  { need, diverged }: { readonly need: Repair; readonly diverged: DivergedWal | undefined },
+  primary: string,
+  { damage, mustChange, diverged }: PendingRepair & { readonly diverged: DivergedWal | undefined },
 ): Promise<void> {
+  const connection = connectionTo(context, view, primary);
+  const { board, node } = view;
+  const guard = async (verifySource = async (): Promise<string | undefined> => undefined) => {
+    const problem = await destructionProblem(board, { node, damage, step: 'rewind', verifySource });
+    if (problem !== undefined) throw new PostponedError(`the repair waits, because ${problem}`);
+  };
+  await guard();
+  await board.report({ role: 'building', atMs: Date.now(), upstream: primary });
   // Fail early on a full disk, where the rewind would fail and the data would be discarded needlessly.
   const diskError = pgdataFullReason(context);
   if (diskError !== undefined) throw new AgentError(diskError);
   await prepareForRewind(context, connection);
+  await guard(() => missingOnPrimary(context, connection));
   // Without a known fork, a rewind could discard anything.
-  if (diverged && diverged.range === undefined) return rebuild(context, view, connection);
+  if (diverged && diverged.range === undefined) return rebuild(context, view, connection, damage);
   if (diverged) await keepDivergedWal(context, view, diverged);
   // pg_rewind would delete them, because the primary does not have them.
-  if (holdsForeignFiles(context)) return rebuild(context, view, connection);
+  if (holdsForeignFiles(context)) return rebuild(context, view, connection, damage);
   if (isStandby(context) && !(await wasShutDownCleanly(context))) {
     // A crashed standby must be recovered as a standby, so that it replays its WAL without writing any.
     markAsStandby(context);
-    await replayInIsolation(context, (await readControl(context)).timeline);
+    const found = await replayInIsolation(context, (await readControl(context)).timeline);
+    if (found === 'corrupt') return rebuild(context, view, connection, found);
   }
   try {
-    // With `renew`, rebuild even if no rewind was needed, because the primary lacks the required WAL.
     const isRewound = await rewindTo(context, connection);
     removeForeignEntries(context.parameters.pgdata);
-    if (isRewound) await noteInHistory(context, `rewound the data to follow ${view.primary?.node}`);
-    if (isRewound || need !== 'renew') {
-      markAsStandby(context);
-      return;
-    }
+    if (isRewound) await noteInHistory(context, `rewound the data to follow ${primary}`);
+    if (isRewound || !mustChange) return markAsStandby(context);
   } catch (error) {
-    // If the rewind has modified nothing yet, rethrow so that it is retried. Otherwise rebuild.
-    if (!isHalfRewound(context)) throw error;
+    // Any other failure has modified nothing, and the rewind is tried again.
+    if (!isHalfRewound(context) && !(error instanceof UnrewindableError)) throw error;
     context.log('warn', `${(error as Error).message}; rebuilding the standby`);
   }
-  await rebuild(context, view, connection);
+  await rebuild(context, view, connection, isHalfRewound(context) ? 'unfinished' : damage);
 }
 
-async function rebuild(context: Context, view: ClusterView, connection: string): Promise<void> {
-  await checkRebuild(context, view);
+async function rebuild(
+  context: Context,
+  view: ClusterView,
+  connection: string,
+  damage: Damage,
+): Promise<void> {
+  await checkRebuild(context, view, damage);
   await noteInHistory(
     context,
-    `moved the old data directory to ${setDataAside(context)} to rebuild the replica`,
+    `moved the old data directory to ${setDataAside(context)} to rebuild the replica, because ${DAMAGE[damage]}`,
   );
   await createReplica(context, connection);
   markAsStandby(context);
 }
 
-/** Starts the standby. Returns false if it exits because of its data. @throws AgentError for any other cause */
-async function startStandby(context: Context, view: ClusterView): Promise<boolean> {
+/** Starts the standby. @throws AgentError if it exits for any cause but known damage */
+async function startStandby(context: Context, view: ClusterView): Promise<Step> {
   const { pgdata } = context.parameters;
   const log = logOf(context);
   const logged = endOfServerLog(log);
@@ -284,11 +368,11 @@ async function startStandby(context: Context, view: ClusterView): Promise<boolea
   resetRecoveryProgress(context);
   if (postmasterPid(pgdata) === undefined) await startServer(context);
   for (let missing = 0; missing < 10; await pause(PAUSE_MS)) {
-    if (await acceptsQueries(context)) return true;
+    if (await answersQueries(context)) return { kind: 'running' };
     // Wait as long as the server lives: recovery may take long, and may need WAL that the primary has written since.
     missing = postmasterPid(pgdata) === undefined ? missing + 1 : 0;
     const now = await readClusterView(context).catch(() => view);
-    followed = followWhileDown(context, now, followed);
+    followed = followWhileDown(reloadedContext(PARAMETERS, context), now, followed);
     const isLong = performance.now() - startMs > LONG_RECOVERY_MS;
     // Keep the final position that a demotion has reported, because a promotion may be relying on it.
     if (now === view || (now.own?.cutAt !== undefined && !isLong)) continue;
@@ -296,9 +380,7 @@ async function startStandby(context: Context, view: ClusterView): Promise<boolea
     const report = { atMs: Date.now(), ...recoveryOf(context), ...(isLong ? { trouble } : {}) };
     await publishReport(now, { role: 'stopped', ...report }).catch(() => undefined);
   }
-  const problem = environmentErrorInLog(log, logged);
-  if (problem !== undefined) throw new AgentError(`the server failed to start: ${problem}`);
-  return false;
+  return { kind: 'damaged', damage: damageInLog(log, logged) };
 }
 
 /** Points a server that is still in recovery at the primary. Returns the current settings as JSON. */

@@ -1,5 +1,7 @@
 import { ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
+import { missingFilesReason } from '../../shared/database/missing-files.ts';
+import { neverPromotedOf } from '../../shared/database/never-promoted.ts';
 import { versionOf } from '../../shared/database/server-programs.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
@@ -7,6 +9,7 @@ import { pendingRestartOf } from './pending-restart.ts';
 import { isRestorePending } from './restored-replica.ts';
 import { localEndpoint, positionOf, type ServerStatus } from './server-status.ts';
 import { isMemberSlot, memberSlotsOnDisk, slotName } from './slot-names.ts';
+import { switchoverFacts } from './switchover-facts.ts';
 import { voidingSettings } from './voiding-settings.ts';
 import { formatPosition, newestTimelineStart } from './wal-position.ts';
 
@@ -29,6 +32,13 @@ const SIGNIFICANT_FIELDS = [
   'primaryFirst',
   'slots',
   'failoverSlots',
+  'neverPromoted',
+  'warnings',
+  'refusedBy',
+  'seenAs',
+  'accessRules',
+  'wantsCheckpoint',
+  'archiving',
 ] as const;
 
 /** TCP keepalives in seconds. A dead node does not close its connections, so a base backup would hang. */
@@ -96,7 +106,7 @@ export async function publishReport(
   const isSame =
     own !== undefined &&
     obstaclesOf(own) === obstaclesOf(report) &&
-    SIGNIFICANT_FIELDS.every((name) => String(own[name]) === String(report[name]));
+    SIGNIFICANT_FIELDS.every((name) => JSON.stringify(own[name]) === JSON.stringify(report[name]));
   if (!isSame || report.atMs - own.atMs >= REPORT_MS) await board.report(report);
 }
 
@@ -107,7 +117,11 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
   // A standby commits nothing, so only `fsync` concerns it.
   const voiding = voidingSettings(context, facts.recovery ? { ...facts, commits: [] } : facts);
   const paused = facts.paused ? 'WAL replay is paused' : undefined;
-  const warning = [pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)].flat().join('; ');
+  const missing = missingFilesReason(context.parameters.pgdata);
+  const warnings = warningsOf(facts);
+  const warning = [missing ?? pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)]
+    .flat()
+    .join('; ');
   const failoverSlots = facts.slots.all.filter(({ failover }) => failover).map(({ name }) => name);
   return {
     role: facts.recovery ? 'replica' : 'primary',
@@ -115,13 +129,30 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
     ...(shown === undefined ? {} : { shown }),
     ...(context.nodeName === undefined ? {} : { address: addressOf(context, context.nodeName) }),
     atMs: Date.now(),
-    ...(facts.paused ? { stalled: true } : {}),
+    // A standby that lacks files still has the WAL, which another can fetch.
+    ...(facts.paused || (missing && facts.recovery) ? { stalled: true } : {}),
+    ...(missing && !facts.recovery ? { incomplete: true } : {}),
+    ...(facts.recovery ? neverPromotedOf(context) : switchoverFacts(context, facts)),
+    ...(warnings.length > 0 ? { warnings } : {}),
     ...(isRestorePending(context) || (facts.recovery && voiding.length > 0) ? { incomplete: true } : {}),
     ...slotsOf(context),
     ...(failoverSlots.length > 0 && !facts.recovery ? { failoverSlots: failoverSlots.sort() } : {}),
     ...pendingRestartOf(facts.restartSettings ?? [], context.parameters.options),
     ...(warning === '' ? {} : { trouble: warning }),
   };
+}
+
+/** Warns of a failing archive, and of the logical slots that a former primary has kept. */
+function warningsOf({ recovery, slots, isArchiveFailing }: ServerStatus): string[] {
+  if (!recovery)
+    return isArchiveFailing
+      ? ['archive_command is failing, and a shutdown would leave a gap in the WAL archive']
+      : [];
+  return slots.all
+    .filter(
+      ({ physical, active, failover, restart }) => !physical && !active && !failover && restart !== null,
+    )
+    .map(({ name }) => `the unused logical slot ${name} retains WAL: drop it`);
 }
 
 /** Warns of physical slots that nothing uses or limits, such as the slot that a replica had before its adoption. */

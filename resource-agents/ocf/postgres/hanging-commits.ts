@@ -32,5 +32,16 @@ export async function hangingCommits(
   }
   rmSync(marker, { force: true });
   const reason = 'too few standbys confirm them: check the standbys and the network';
-  return events.includes('SyncRep') ? { reason, needsSwitchover: false } : undefined;
+  const hangs = events.includes('SyncRep') && !areStandbysAdvancing(before, now);
+  return hangs ? { reason, needsSwitchover: false } : undefined;
+}
+
+/** A commit behind a bulk load waits long, but it completes as long as enough standbys make progress. */
+function areStandbysAdvancing(before: ServerStatus, now: ServerStatus): boolean {
+  const advancing = (now.standbys ?? []).filter(
+    ({ name, confirms, flushed }) =>
+      confirms &&
+      before.standbys?.some((each) => each.name === name && BigInt(each.flushed) < BigInt(flushed)),
+  );
+  return advancing.length >= Number(/^ANY (\d+)/.exec(now.names)?.[1] ?? 1);
 }

@@ -1,5 +1,6 @@
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { unitHazards } from '../../shared/database/enabled-units.ts';
+import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { directoryState } from '../../shared/database/new-database.ts';
 import { configurationFile } from '../../shared/database/server-paths.ts';
 import { runAsServerUser } from '../../shared/database/server-programs.ts';
@@ -7,6 +8,7 @@ import { versionNotes } from '../../shared/database/tested-versions.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';
+import { unfinishedRecoveryReason } from './recovery-target.ts';
 import { inspectedFacts } from './rehearsal-facts.ts';
 import { configErrorIn } from './server-log.ts';
 import { positionOf, readServerStatus, type ServerStatus } from './server-status.ts';
@@ -21,6 +23,11 @@ export async function inspect(context: Context): Promise<Omit<replication.CopyRe
   const facts = answer instanceof Error ? undefined : answer;
   const hazards = await hazardsOf(context, facts);
   if (answer instanceof Error) hazards.push(`the settings of roles are unknown: ${answer.message}`);
+  if (!facts && directoryState(pgdata) === 'database') {
+    const reason =
+      missingFilesReason(pgdata) ?? (await unfinishedRecoveryReason(context).catch(() => undefined));
+    if (reason !== undefined) hazards.push(reason);
+  }
   const inspected = await inspectedFacts(context, facts);
   const notes = versionNotes('PostgreSQL', inspected.series);
   const common = { atMs: Date.now(), hazards, notes, ...inspected };

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AgentError } from '@holdfast/agent-sdk';
+import type { Damage } from '../../shared/database/known-damage.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { COPY_MS } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
-import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
-import { query, readReplayEnd } from './server-status.ts';
-import { logOf, startServer } from './start-server.ts';
+import { damageInLog, endOfServerLog } from './server-log.ts';
+import { query, readReplayEnd, readServerStatus } from './server-status.ts';
+import { answersQueries, logOf, startServer } from './start-server.ts';
 
 /** Timeout for stopping the server, independent of how long the bring-up process has been running. */
 export const STOP_TIMEOUT_MS = 120_000;
@@ -22,11 +22,11 @@ const SETTINGS = [
 ];
 
 /**
- * Lets a standby that may have diverged replay its WAL where no client sees it, and shuts it down. Returns true if it
- * has reached the end, which its control file then shows. @throws AgentError if the host keeps it from starting
+ * Lets a standby that may have diverged replay its WAL where no client sees it, and shuts it down. Returns the damage
+ * that has kept it from reaching the end, which its control file otherwise shows. @throws AgentError for any other cause
  * @param timeline confines the replay to this timeline, and to the local WAL
  */
-export async function replayInIsolation(context: Context, timeline?: number): Promise<boolean> {
+export async function replayInIsolation(context: Context, timeline?: number): Promise<Damage | undefined> {
   const confined = timeline === undefined ? [] : [`recovery_target_timeline=${timeline}`, 'restore_command='];
   await stopPostgres(context, STOP_TIMEOUT_MS);
   const logged = endOfServerLog(logOf(context));
@@ -38,12 +38,15 @@ export async function replayInIsolation(context: Context, timeline?: number): Pr
       if ((await readReplayEnd(context).catch(() => undefined)) === undefined) continue;
       // A shutdown records the exact end of the replay only if no restartpoint is left to make.
       await query(context, 'checkpoint', COPY_MS);
-      return true;
+      return undefined;
+    }
+    // It lives but gets no further, so it needs WAL of the abandoned timeline. Refusing the agent looks the same.
+    if (postmasterPid(context.parameters.pgdata) !== undefined) {
+      if (await answersQueries(context)) await readServerStatus(context);
+      return 'diverged';
     }
   } finally {
     await stopPostgres(context, STOP_TIMEOUT_MS);
   }
-  const problem = environmentErrorInLog(logOf(context), logged);
-  if (problem !== undefined) throw new AgentError(`the server failed to start: ${problem}`);
-  return false;
+  return damageInLog(logOf(context), logged);
 }

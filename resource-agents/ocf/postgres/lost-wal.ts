@@ -8,7 +8,15 @@ import { type ControlData, copyOver, readControl, scanWal } from './data-files.t
 import type { Context } from './parameters.ts';
 import { isStandby } from './server-status.ts';
 import { memberSlotsOnDisk } from './slot-names.ts';
-import { formatLsn, historyName, parseLsn, segmentName, timelineHistory } from './wal-position.ts';
+import { configuredValue } from './start-server.ts';
+import {
+  formatLsn,
+  historyName,
+  newestTimeline,
+  parseLsn,
+  segmentName,
+  timelineHistory,
+} from './wal-position.ts';
 
 const ATTEMPTS = 5;
 /** Timeout in milliseconds for scanning the lost WAL, which can be large with asynchronous replication. */
@@ -37,7 +45,7 @@ export interface DivergedWal {
 /** Compares the stopped server's history with the primary's. Returns undefined if they do not fork. */
 export async function divergedWal(context: Context, view: ClusterView): Promise<DivergedWal | undefined> {
   const control = await readControl(context);
-  return compareWal(context, view, control, view.primary?.position?.[control.system]?.branches);
+  return compareWal(context, view, control, view.primary?.position?.[control.system]?.branches ?? []);
 }
 
 /** Returns true if a stopped standby's files contain changes that a later promotion has left behind. */
@@ -46,6 +54,20 @@ export async function hasReplayedPastFork(context: Context, view: ClusterView): 
   const own = timelineHistory(context.parameters.pgdata, timeline) ?? [];
   const { fork, later = 0 } = forkOf(own, promotedHistory(view, system)) ?? {};
   return fork !== undefined && later > 0 && (parseLsn(replayed) > fork || parseLsn(checkpoint) >= fork);
+}
+
+/**
+ * Returns true if a stopped standby has missed a promotion that lost commits, and reads from an archive. The former
+ * primary may have archived them, and PostgreSQL replays them unless the archive also has the new timeline.
+ */
+export async function mayRestoreLostWal(context: Context, view: ClusterView): Promise<boolean> {
+  const { pgdata } = context.parameters;
+  const { system, timeline } = await readControl(context);
+  const { later = 0 } = forkOf(timelineHistory(pgdata, timeline) ?? [], promotedHistory(view, system)) ?? {};
+  if (later === 0 || !view.record?.promotions.slice(-later).some(({ lost }) => lost !== 0n)) return false;
+  // A standby that has the history of the newest timeline has followed it, whatever its control file says.
+  if (newestTimeline(pgdata) >= Number(promotedHistory(view, system).at(-1)?.name)) return false;
+  return (await configuredValue(context, 'restore_command')) !== '';
 }
 
 /** The archive has the new timeline even while the primary is down. */
@@ -82,11 +104,10 @@ async function compareWal(
   context: Context,
   { node, record }: ClusterView,
   { timeline, segment, checkpoint }: ControlData,
-  theirs: readonly replication.HistoryBranch[] | undefined,
+  theirs: readonly replication.HistoryBranch[],
 ): Promise<DivergedWal | undefined> {
   const own = timelineHistory(context.parameters.pgdata, timeline) ?? [];
   const promotions = record?.promotions ?? [];
-  if (!theirs) return { bytes: 0n, isUnexplained: promotions.at(-1)?.lost === 0n };
   const { fork, later } = forkOf(own, theirs) ?? {};
   if (later === undefined) return { bytes: 0n, isUnexplained: false };
   if (fork === undefined) return undefined;

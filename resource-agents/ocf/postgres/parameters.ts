@@ -17,12 +17,14 @@ export const PARAMETERS = {
       'one. strict: writes block while there is no standby. off: commits never wait for a standby, and the ' +
       'latest commits may be lost if the primary fails.',
     default: 'on',
+    reloadable: true,
   }),
   confirmations: parameter.integer({
     text: 'Number of synchronous standbys that must confirm each commit',
     default: 1,
     min: 1,
     max: 16,
+    reloadable: true,
   }),
   maximum_lag_on_failover: parameter.integer({
     text: 'Maximum replication lag for a failover, in bytes',
@@ -30,12 +32,14 @@ export const PARAMETERS = {
       'With synchronous=off, no standby is promoted unless one was within this many bytes of WAL of the primary at the ' +
       'primary’s last monitor. Default: no limit.',
     min: 0,
+    reloadable: true,
   }),
   create_replica_command: parameter.string({
     text: 'Command that creates a replica from a backup',
     longText:
       'A shell command, run as the system user, that restores a backup into the empty directory $PGDATA. If the ' +
       'command fails or restores a different database, pg_basebackup is used. Default: pg_basebackup.',
+    reloadable: true,
   }),
   on_crash: parameter.select(['switch', 'restart'], {
     text: 'Action when the primary server crashes',
@@ -43,6 +47,7 @@ export const PARAMETERS = {
       'switch: fail over to a standby; the former primary rejoins as a standby. restart: restart the same ' +
       'server, which is unavailable until crash recovery completes.',
     default: 'switch',
+    reloadable: true,
   }),
   hosts: parameter.string({
     text: 'Replication addresses of the nodes',
@@ -50,6 +55,7 @@ export const PARAMETERS = {
       'Address at which standbys reach each node, such as "n1=10.0.0.1 n2=10.0.0.2". Default: the node names, ' +
       'which must then be resolvable.',
     default: '',
+    reloadable: true,
   }),
   replication_user: parameter.string({
     text: 'Replication user',
@@ -59,6 +65,7 @@ export const PARAMETERS = {
       'from every node, both for replication and to the database postgres. A password is read from the .pgpass ' +
       'file of the system user.',
     default: 'postgres',
+    reloadable: true,
   }),
   conninfo: parameter.string({
     text: 'Additional connection parameters for standbys',
@@ -66,6 +73,7 @@ export const PARAMETERS = {
       'Additional connection parameters for standbys, such as "sslmode=verify-full connect_timeout=5". Do not ' +
       'include a password, because every user on the node could see it; put it in .pgpass.',
     default: 'connect_timeout=5',
+    reloadable: true,
   }),
   bindir: parameter.string({
     text: 'Directory of the PostgreSQL binaries',

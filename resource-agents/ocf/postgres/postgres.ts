@@ -6,31 +6,31 @@ import {
   defineAgent,
   NotConfiguredError,
   ReplicationBoard,
+  type replication,
 } from '@holdfast/agent-sdk';
+import { refreshNeverPromoted } from '../../shared/database/never-promoted.ts';
 import { directoryState } from '../../shared/database/new-database.ts';
 import { obstaclesTo } from '../../shared/database/rehearsal.ts';
 import { identityOf, programDirectory } from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import { saveParameters } from '../../shared/processes/background-context.ts';
 import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
-import { changeSettings } from './auto-conf.ts';
+import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, publishReport, readClusterView, standbyName } from './cluster-view.ts';
 import { readControl, shutdownId } from './data-files.ts';
+import { IdleServer } from './idle-server.ts';
 import { hazardsOf, inspect } from './inspect.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
 import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
+import { rehearseIfDue } from './rehearsal-facts.ts';
 import { honorReinitRequest } from './reinit.ts';
-import {
-  becomeStandby,
-  isStandby,
-  NO_CONNECTION,
-  readServerStatus,
-  type ServerStatus,
-} from './server-status.ts';
+import { becomeStandby, isStandby, readServerStatus, refusalIn, type ServerStatus } from './server-status.ts';
 import { stopPrimary } from './stop-primary.ts';
 import { cleanShutdownOf, wakeStoppedPrimary } from './stopped-primary.ts';
+import { noteArchiveGap } from './wal-archive.ts';
 
 /** Maximum length of an `application_name`. PostgreSQL truncates longer ones. */
 const MAX_NAME_LENGTH = 63;
@@ -50,6 +50,7 @@ export const postgres = defineAgent({
     'Requires PostgreSQL 13 or later.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pgdata}/postmaster.pid',
+  hosted: true,
   prestarted: true,
   times: {
     start: { timeoutMs: 60_000 },
@@ -77,6 +78,8 @@ export const postgres = defineAgent({
 
   async monitor(context) {
     const { pgdata } = context.parameters;
+    const idle = isRecurring(context) ? new IdleServer(context) : undefined;
+    if (idle?.state) return idle.state;
     const isBringingUp = bringUpProcess(context).find() !== undefined;
     if (isBringingUp) return 'running';
     if (postmasterPid(pgdata) === undefined) {
@@ -101,8 +104,12 @@ export const postgres = defineAgent({
     // Skip the query when verifying another action, which has just changed the server and has little time.
     if (context.operation !== 'monitor') return isStandby(context) ? 'running' : 'promoted';
     const facts = await statusOrFailure(context);
-    if (isRecurring(context)) await (facts ? reconcile(context, facts) : reportUnverified(context));
-    return (facts ? facts.recovery : isStandby(context)) ? 'running' : 'promoted';
+    if (typeof facts === 'string') {
+      if (isRecurring(context)) await reportUnverified(context, facts);
+      return isStandby(context) ? 'running' : 'promoted';
+    }
+    if (idle) await bestEffort(context, () => reconcile(context, facts, idle));
+    return facts.recovery ? 'running' : 'promoted';
   },
 
   async start(context) {
@@ -118,10 +125,15 @@ export const postgres = defineAgent({
 
   inspect,
 
+  // The monitors restart with the new parameters, and apply them.
+  reload: async (context) => saveParameters(context),
+
   async stop(context) {
     const keepsScore = restartsAsPrimary(context);
+    const wasRunning = postmasterPid(context.parameters.pgdata) !== undefined;
     await stopBringUp(context);
     await stopPostgres(context);
+    if (wasRunning) await bestEffort(context, () => noteArchiveGap(context));
     await bestEffort(context, async () => {
       const board = new ReplicationBoard(context);
       await Promise.all([board.withdraw(), keepsScore || board.setPromotionScore(undefined)]);
@@ -131,8 +143,9 @@ export const postgres = defineAgent({
   promote: promoteStandby,
 
   async demote(context) {
-    await stopPrimary(context);
-    await bestEffort(context, () => reportCleanShutdown(context));
+    const isArchiving = await stopPrimary(context);
+    await bestEffort(context, () => reportCleanShutdown(context, isArchiving));
+    if (!isArchiving) await bestEffort(context, () => noteArchiveGap(context));
     await startBringUp(context, undefined, isReplacedByOthers(context) ? PROMOTION_HEAD_START_MS : 0);
   },
 
@@ -149,7 +162,7 @@ export const postgres = defineAgent({
       return;
     }
     const facts = await readServerStatus(context);
-    if (facts.recovery) await reconcileStandby(context, facts, promoted);
+    if (facts.recovery) await reconcileStandby(context, await readClusterView(context), facts, promoted);
     else await awaitSyncStandby(context);
   },
 });
@@ -174,10 +187,10 @@ function isRecurring(context: Context): boolean {
 }
 
 /**
- * Queries the server. Returns undefined if it is healthy but has no free connection. @throws AgentError if it does not
+ * Queries the server. Returns the circumstance if it works but refuses the agent. @throws AgentError if it does not
  * respond, which leads to a failover
  */
-async function statusOrFailure(context: Context): Promise<ServerStatus | undefined> {
+async function statusOrFailure(context: Context): Promise<ServerStatus | string> {
   let problem: unknown;
   const tryQuery = () =>
     readServerStatus(context).catch((error: unknown) => {
@@ -185,7 +198,8 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | undefin
       return undefined;
     });
   let facts = await tryQuery();
-  if (facts || NO_CONNECTION.test(String(problem))) return facts;
+  const answer = facts ?? (await refusalIn(context, problem));
+  if (answer !== undefined) return answer;
   // With `on_crash=restart`, wait, because the postmaster recovers from a backend crash by itself.
   if (context.parameters.on_crash === 'restart')
     await context.waitUntil(async () => {
@@ -197,21 +211,26 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | undefin
   failWhileRunning(problem);
 }
 
-async function reconcile(context: Context, facts: ServerStatus): Promise<void> {
-  await bestEffort(context, async () => {
-    if (!facts.recovery) return reconcilePrimary(context, facts);
-    const need = await reconcileStandby(context, facts);
-    if (need) await startBringUp(context, need);
-  });
+async function reconcile(context: Context, facts: ServerStatus, idle: IdleServer): Promise<void> {
+  const view = await readClusterView(context);
+  const need = await (facts.recovery
+    ? reconcileStandby(context, view, facts)
+    : reconcilePrimary(context, view, facts));
+  if (need) return startBringUp(context, need);
+  const [rehearsed] = await Promise.all([
+    rehearseIfDue(context, view, facts),
+    facts.recovery && refreshNeverPromoted(context),
+  ]);
+  idle.remember(view, facts, rehearsed);
 }
 
 /** Withdraws the claims of the last report that need a connection to the server. */
-async function reportUnverified(context: Context): Promise<void> {
+async function reportUnverified(context: Context, circumstance: string): Promise<void> {
   await bestEffort(context, async () => {
     const view = await readClusterView(context);
-    if (!view.own) return;
-    const { upstream: _upstream, lag: _lag, lagMs: _lagMs, ...last } = view.own;
-    const reason = 'the agent cannot verify or change anything without a free connection: end a session';
+    const own: Omit<replication.CopyReport, 'node'> = view.own ?? { role: 'stopped', atMs: Date.now() };
+    const { upstream: _upstream, lag: _lag, lagMs: _lagMs, recovering: _recovering, ...last } = own;
+    const reason = `the agent cannot verify or change anything ${circumstance}`;
     const steps = isStandby(context) ? (['promotion'] as const) : (['failover', 'copy'] as const);
     await publishReport(view, { ...last, obstacles: steps.flatMap((step) => obstaclesTo(step, reason)) });
   });
@@ -235,11 +254,11 @@ async function reportServerDown(context: Context, reason: string): Promise<void>
 }
 
 /** Reports the final LSN after a clean shutdown, so that the next primary can be shown to have everything. */
-async function reportCleanShutdown(context: Context): Promise<void> {
+async function reportCleanShutdown(context: Context, isArchiving: boolean): Promise<void> {
   const { pgdata } = context.parameters;
   // A crash leaves postmaster.pid behind. The monitor has reported that crash, or the next start will.
-  const hasCrashed = existsSync(join(pgdata, 'postmaster.pid'));
-  const stopped = hasCrashed || isStandby(context) ? undefined : await cleanShutdownOf(context);
+  const hasCrashed = !isArchiving && existsSync(join(pgdata, 'postmaster.pid'));
+  const stopped = hasCrashed || isStandby(context) ? undefined : await cleanShutdownOf(context, isArchiving);
   if (!stopped) return;
   const { board, record, node } = await readClusterView(context);
   const noted = record &&
@@ -253,7 +272,7 @@ async function reportCleanShutdown(context: Context): Promise<void> {
   await board.report({ ...stopped.report, cutAt: present?.revision ?? 0, ...verified });
   // Mark it as a standby now, in case the rest of the demotion is interrupted.
   becomeStandby(pgdata);
-  changeSettings(context, { primary_conninfo: '' });
+  changeSettings(context, RECOVERY_SETTINGS);
 }
 
 /** Runs work that uses the cluster, and only logs errors: an unavailable cluster is not a database failure. */

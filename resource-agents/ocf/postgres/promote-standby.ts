@@ -1,4 +1,5 @@
 import { AgentError, ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { deferPromotion } from '../../shared/database/slow-servers.ts';
 import { serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
@@ -45,7 +46,7 @@ export async function promoteStandby(context: Context): Promise<void> {
   const board = new ReplicationBoard(context);
   if (!isUp()) await deferPromotion(board, 'the server is still in recovery');
   const node = await ownNode(context);
-  const diskError = pgdataFullReason(context);
+  const diskError = missingFilesReason(context.parameters.pgdata) ?? pgdataFullReason(context);
   if (diskError !== undefined) {
     await board.setPromotionScore(undefined);
     throw new AgentError(`cannot promote this standby: ${diskError}`);
@@ -83,11 +84,11 @@ export async function promoteStandby(context: Context): Promise<void> {
     throw new AgentError(
       'another instance was promoted at the same time, or the replication record was changed',
     );
-  const among = election.reports.map((each) => each.node).filter((each) => each !== node);
+  const others = election.reports.filter((each) => each.node !== node);
   try {
     changeSettings(context, {
       primary_conninfo: '',
-      synchronous_standby_names: initialStandbyNames(context, among),
+      synchronous_standby_names: initialStandbyNames(context, others),
     });
     await prepareTimeline(context, timeline);
     const seconds = Math.max(1, Math.floor(context.remainingMs / 1000));

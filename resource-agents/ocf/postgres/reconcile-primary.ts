@@ -1,4 +1,5 @@
 import { replication } from '@holdfast/agent-sdk';
+import { synchronousCandidates } from '../../shared/database/never-promoted.ts';
 import { obstaclesTo } from '../../shared/database/rehearsal.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { changeSettings } from './auto-conf.ts';
@@ -28,6 +29,7 @@ import {
   type ServerStatus,
 } from './server-status.ts';
 import { syncConfigLock } from './settings-locks.ts';
+import { wantsCheckpoint } from './switchover-facts.ts';
 import { voidingSettings } from './voiding-settings.ts';
 
 /** Promotion scores of a primary. With a full or hanging disk it ranks below the safe standbys that have space. */
@@ -48,8 +50,11 @@ const WAL_PAGE_BYTES = 8192n;
 const MAX_STEPS = 6;
 
 /** Reports the primary's position, and makes the streaming standbys synchronous. */
-export async function reconcilePrimary(context: Context, facts: ServerStatus): Promise<void> {
-  const view = await readClusterView(context);
+export async function reconcilePrimary(
+  context: Context,
+  view: ClusterView,
+  facts: ServerStatus,
+): Promise<void> {
   const { board, node, record } = view;
   const report = reportOf(context, facts);
   // A concurrent monitor may have recorded a position since `facts` was read, so confirm a mismatch.
@@ -66,7 +71,7 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
     !replication.isSameAcknowledgement(database, wanted) && view.own?.trouble !== NOT_RELOADED;
   const hanging = isChanging ? undefined : await hangingCommits(context, facts);
   const rehearsed = withObstacles(
-    await monitoredFacts(context, facts),
+    await monitoredFacts(context, view, facts),
     obstaclesTo('commits', hanging?.reason),
   );
   await publishReport(view, { ...report, ...rehearsed, ...(isOurs ? {} : { trouble: intrusion }) });
@@ -83,6 +88,11 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   clearRestoreMark(context);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
+  if (wantsCheckpoint(facts))
+    await board.serveCheckpointRequest(
+      () => beginCheckpoint(context).then(() => facts.at),
+      (at) => Number(facts.slots.redo) >= Number(at),
+    );
   await advanceRecord(context, view, facts);
 }
 
@@ -112,7 +122,11 @@ async function checkpointForRewind(
   if (!reports.some(({ role }) => role === 'building')) return;
   const timeline = Number(positionOf(context, facts)?.[facts.system]?.branches.at(-1)?.name);
   if (!(facts.checkpointTimeline < timeline)) return;
-  // The checkpoint continues after the statement is canceled, so the monitor need not wait for it.
+  await beginCheckpoint(context);
+}
+
+/** The checkpoint continues after the statement is canceled, so the monitor need not wait for it. */
+async function beginCheckpoint(context: Context): Promise<void> {
   await query(context, `set statement_timeout = ${CHECKPOINT_WAIT_MS}; checkpoint`).catch(() => undefined);
 }
 
@@ -121,16 +135,21 @@ export async function awaitSyncStandby(context: Context): Promise<void> {
   if (context.parameters.synchronous === 'off') return;
   await context.waitUntil(async () => {
     const facts = await readServerStatus(context);
-    await reconcilePrimary(context, facts);
+    await reconcilePrimary(context, await readClusterView(context), facts);
     if (voidingSettings(context, facts).length > 0) return true;
     return ((await readClusterView(context)).record?.acknowledgement.count ?? 0) > 0;
   }, STANDBY_WAIT_MS);
 }
 
 /** Returns `synchronous_standby_names` for a server that is about to become the primary. */
-export function initialStandbyNames(context: Context, others: readonly string[]): string {
-  const { synchronous, confirmations: count } = context.parameters;
-  return standbyNames(context, synchronous === 'strict' ? { count, among: others } : PRIMARY_ALONE);
+export function initialStandbyNames(context: Context, others: readonly replication.CopyReport[]): string {
+  const { synchronous: mode, confirmations: count } = context.parameters;
+  const among = synchronousCandidates(
+    others.map(({ node }) => node),
+    others,
+    { mode, count },
+  );
+  return standbyNames(context, mode === 'strict' ? { count, among } : PRIMARY_ALONE);
 }
 
 /** Formats an acknowledgement requirement as `synchronous_standby_names`. */
@@ -209,14 +228,13 @@ function nextStep(
 function requirementsOf(context: Context, { reports }: ClusterView, facts: ServerStatus): SyncRequirements {
   const { synchronous: mode, confirmations: count } = context.parameters;
   const database = parseStandbyNames(context, facts.names);
-  const following = streamingNodes(context, facts).filter((each) =>
-    reports.some(({ node }) => node === each),
-  );
+  const members = streamingNodes(context, facts).filter((each) => reports.some(({ node }) => node === each));
+  const following = synchronousCandidates(members, reports, { mode, count });
   const present = { ...database, among: database.among.filter((each) => each !== FOREIGN_STANDBY) };
   return {
     database,
     wanted: replication.wantedAcknowledgement({ mode, count, following, present }),
-    isVoided: [...voidingSettings(context, facts), ...outsideStandbys(context, facts)].length > 0,
+    isVoided: [...voidingSettings(context, facts), ...outsideStandbys(context, facts, reports)].length > 0,
   };
 }
 

@@ -1,23 +1,18 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { signalAll } from '../../shared/processes/server-processes.ts';
 import { changeSettings, hasUpstreamInFile } from './auto-conf.ts';
-import {
-  type ClusterView,
-  connectionTo,
-  publishReport,
-  readClusterView,
-  reportOf,
-  streamSettings,
-} from './cluster-view.ts';
+import { type ClusterView, connectionTo, publishReport, reportOf, streamSettings } from './cluster-view.ts';
 import { hasSpaceToTakeOver, pgdataFullReason, readControl, shutdownId } from './data-files.ts';
 import { chooseAmong, hasPendingReports, refusalText } from './election.ts';
 import { higherValuesNeeded } from './hot-standby-limits.ts';
 import { acceptedLoss } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
 import type { Context } from './parameters.ts';
+import { listensOnlyLocally } from './peer-connections.ts';
 import { recoveryOf } from './recovery-progress.ts';
 import { monitoredFacts } from './rehearsal-facts.ts';
 import { hasRemovedWal, replicationError } from './remote-primary.ts';
@@ -29,7 +24,7 @@ import { isOnOtherTimeline } from './wal-position.ts';
 
 /**
  * Promotion scores. A cleanly stopped primary ranks first. A `whole` standby has or can fetch every commit, and one
- * that is `behind` may lack some. A `tight` one has a nearly full disk, so no primary hands over to it.
+ * that is `behind` may lack some. A `tight` one has a nearly full disk or admits no client, so it comes last.
  */
 export const SCORE = { stoppedPrimary: 101, whole: 100, behind: 20, tight: 5 } as const;
 /** Dampening for score updates that only confirm the current state, so that they abort no transition. */
@@ -50,10 +45,10 @@ export type Repair = 'rewind' | 'renew' | 'restart' | undefined;
  */
 export async function reconcileStandby(
   context: Context,
+  view: ClusterView,
   facts: ServerStatus,
   promoted?: string,
 ): Promise<Repair> {
-  const view = await readClusterView(context);
   clearRestoreIfCaughtUp(context, BigInt(facts.at));
   const primary = promoted ?? view.primary?.node;
   if (facts.paused && (await needsHigherSettings(context, facts))) {
@@ -191,7 +186,7 @@ async function waitForPromotion(context: Context, view: ClusterView): Promise<vo
     const isStalled = election.reports.some((each) => each.node === node && each.stalled);
     const isGood = !isStalled && (choice.node === node || choice.followers.includes(node));
     // Prefer nodes with ample disk space, or a full primary would hand over to one that soon fills up too.
-    await board.setPromotionScore(scoreForDiskSpace(context, isGood ? SCORE.whole : undefined));
+    await board.setPromotionScore(scoreForServer(context, facts, isGood ? SCORE.whole : undefined));
     return;
   }
   if (!hasPendingReports(election)) await board.setPromotionScore(undefined);
@@ -215,7 +210,7 @@ async function reportStandby(
   const lag = BigInt(facts.lag);
   await publishReport(view, {
     ...reportOf(context, facts),
-    ...(await monitoredFacts(context, facts)),
+    ...(await monitoredFacts(context, view, facts)),
     ...(follows ? { upstream: primary, lag, lagMs: lag === 0n ? 0 : facts.ageMs } : {}),
     sync: waits ? 'waits' : 'follows',
     ...(follows ? {} : { trouble }),
@@ -225,15 +220,25 @@ async function reportStandby(
   const isNearEnough = loss === 'within-lag-limit' ? view.record?.withinLagLimit?.includes(view.node) : loss;
   const isAsync = isNearEnough && follows;
   const byData = waits ? SCORE.whole : isAsync ? SCORE.behind : undefined;
-  const score = facts.paused ? undefined : scoreForDiskSpace(context, byData);
+  const score = facts.paused ? undefined : scoreForServer(context, facts, byData);
   // Delay clearing the score, which would abort the move of the virtual IP. After a promotion it returns shortly.
   await view.board.setPromotionScore(score, score === undefined ? SCORE_DELAY_MS : 0);
 }
 
-/** Lowers or clears a promotion score according to the free disk space. */
-export function scoreForDiskSpace(context: Context, score: number | undefined): number | undefined {
-  // A server without space for WAL cannot be promoted.
+/** Ranks a standby that no other host can reach below its equals. */
+function scoreForServer(
+  context: Context,
+  facts: ServerStatus,
+  score: number | undefined,
+): number | undefined {
+  const own = scoreForStorage(context, score);
+  return own !== undefined && listensOnlyLocally(context, facts) ? Math.min(own, SCORE.tight) : own;
+}
+
+/** Lowers or clears a promotion score according to the volumes and their free space. */
+export function scoreForStorage(context: Context, score: number | undefined): number | undefined {
   if (score === undefined || pgdataFullReason(context) !== undefined) return undefined;
+  if (missingFilesReason(context.parameters.pgdata) !== undefined) return undefined;
   return hasSpaceToTakeOver(context) ? score : SCORE.tight;
 }
 

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { isExecutable } from '@holdfast/executor/host';
 import { freeBytes } from '../../shared/database/disk-space.ts';
+import { type Damage, destructionProblem } from '../../shared/database/known-damage.ts';
+import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import {
   directoryFacts,
   obstaclesTo,
@@ -16,49 +18,106 @@ import { type ClusterView, connectionTo } from './cluster-view.ts';
 import { isMountPoint, pgdataFullReason } from './data-files.ts';
 import { outsideStandbys } from './outside-standbys.ts';
 import type { Context } from './parameters.ts';
-import { missingRewindPrivileges, replicationError } from './remote-primary.ts';
-import { query, type ServerStatus } from './server-status.ts';
+import { examinePeers, peersOf } from './peer-connections.ts';
+import { missingRewindPrivileges, replicationError, tablespacesOfPrimary } from './remote-primary.ts';
+import { monitorQuery, type ServerStatus } from './server-status.ts';
 import { tablespaceLocations, tablespaceProblem } from './tablespaces.ts';
 
 const NOT_COPIED = /^(pg_wal|pg_replslot|pgsql_tmp.*)$/;
+/** The pauses between two examinations of this node, and of its connections to the others, while nothing changes. */
+const STEADY_SECONDS = { local: 25, peers: 60 };
+/** A digest of the rules that admit clients over TCP. Those for replication are tested with real connections. */
+const ACCESS_RULES = `select left(encode(sha256(convert_to(coalesce(string_agg(
+    row(type, database, user_name, address, netmask, auth_method)::text, ' ' order by line_number), ''), 'UTF8')), 'hex'), 8)
+  from pg_hba_file_rules where type <> 'local' and database <> '{replication}'`;
+
+/** A repair must wait for something that happens on another node. The data is unchanged. */
+export class PostponedError extends AgentError {}
 
 /** Examines the instance for `inspect`. `status` is undefined if no server responds. */
 export async function inspectedFacts(
   context: Context,
   status: ServerStatus | undefined,
 ): Promise<RehearsalFacts> {
-  return withObstacles(await examine(context, status), status ? serverObstacles(context, status) : []);
+  return withObstacles(await examine(context, status), status ? serverObstacles(context, status, []) : []);
 }
 
-/** Returns the facts for a monitor's report. The costly ones are not examined in every monitor. */
-export async function monitoredFacts(context: Context, status: ServerStatus): Promise<RehearsalFacts> {
+/** Returns the facts for a report. The costly ones are those that `rehearseIfDue` has found last. */
+export async function monitoredFacts(
+  context: Context,
+  view: ClusterView,
+  status: ServerStatus,
+): Promise<RehearsalFacts> {
+  const recent = await costlyFacts(context, view, status, true);
+  return withObstacles(recent, serverObstacles(context, status, view.reports));
+}
+
+/** Repeats the costly checks that are due. A monitor does this last, so that they delay no report and no failover. */
+export function rehearseIfDue(
+  context: Context,
+  view: ClusterView,
+  status: ServerStatus,
+): Promise<RehearsalFacts> {
+  return costlyFacts(context, view, status, status.recovery && view.primary === undefined);
+}
+
+async function costlyFacts(
+  context: Context,
+  view: ClusterView,
+  status: ServerStatus,
+  isUrgent: boolean,
+): Promise<RehearsalFacts> {
   const path = join(context.runFolder, `postgres-${context.instance}.rehearsal`);
-  const recent = await recentFacts({ path, key: status.system }, () => examine(context, status));
-  return withObstacles(recent, serverObstacles(context, status));
+  const { bindir, hosts, conninfo, replication_user: user } = context.parameters;
+  const key = JSON.stringify([status.system, bindir, user]);
+  const peerKey = JSON.stringify([key, hosts, conninfo, view.primary?.node, peersOf(view)]);
+  const [local, peers] = await Promise.all([
+    recentFacts({ path, key, isUrgent, steadySeconds: STEADY_SECONDS.local }, () => examine(context, status)),
+    recentFacts({ path: `${path}-peers`, key: peerKey, isUrgent, steadySeconds: STEADY_SECONDS.peers }, () =>
+      examinePeers(context, view),
+    ),
+  ]);
+  return withObstacles({ ...peers, ...local }, peers.obstacles ?? []);
 }
 
 export function withObstacles(facts: RehearsalFacts, more: readonly replication.Obstacle[]): RehearsalFacts {
   return { ...facts, obstacles: [...(facts.obstacles ?? []), ...more] };
 }
 
-/** Must precede every move of the data. @throws AgentError if no new replica could be built in its place */
-export async function checkRebuild(context: Context, view: ClusterView): Promise<void> {
-  const { node, primary, reports } = view;
+/** Must precede every move of the data. @throws AgentError if it must stay, or could not be replaced */
+export async function checkRebuild(context: Context, view: ClusterView, damage: Damage): Promise<void> {
+  const { board, node, primary, reports } = view;
   const problem =
     rebuildProblem(node, await copyFacts(context, primary?.series), reports) ??
-    (primary && (await replicationError(context, connectionTo(context, view, primary.node))));
+    (primary && (await sourceProblem(context, connectionTo(context, view, primary.node))));
   if (problem !== undefined)
     throw new AgentError(`the data is kept, and the replica is not rebuilt: ${problem}`);
+  const obstacle = await destructionProblem(board, { node, damage, step: 'rebuild' });
+  if (obstacle !== undefined) throw new PostponedError(`the repair waits, because ${obstacle}`);
+}
+
+async function sourceProblem(context: Context, connection: string): Promise<string | undefined> {
+  const refusal = await replicationError(context, connection);
+  if (refusal !== undefined) return refusal;
+  // A role that may only replicate cannot list them, but the old data shows all except the newest.
+  const own = tablespaceLocations(context.parameters.pgdata);
+  const absent = (await tablespacesOfPrimary(context, connection).catch(() => own)).find(
+    (each) => !existsSync(each),
+  );
+  return absent && `the tablespace directory ${absent} is missing: mount its volume, or create it`;
 }
 
 /** Adds what the automatic repair needs to what a plain copy does. */
 async function examine(context: Context, status: ServerStatus | undefined): Promise<RehearsalFacts> {
   try {
-    const privileges = status && (await missingRewindPrivileges(context, (text) => query(context, text)));
+    const privileges =
+      status && (await missingRewindPrivileges(context, (text) => monitorQuery(context, text)));
+    const accessRules = status && (await monitorQuery(context, ACCESS_RULES));
     const programs = ['pg_rewind', 'pg_waldump'].map((name) =>
       missingProgram(programDirectory(context), name),
     );
-    return withObstacles(await copyFacts(context), obstaclesTo('rebuild', ...programs, privileges));
+    const facts = { ...(await copyFacts(context)), ...(accessRules && { accessRules }) };
+    return withObstacles(facts, obstaclesTo('rebuild', ...programs, privileges));
   } catch (error) {
     return {
       obstacles: obstaclesTo('rebuild', `its requirements cannot be verified: ${(error as Error).message}`),
@@ -100,24 +159,29 @@ async function volumeFacts(context: Context, pgdata: string): Promise<RehearsalF
   const { dev } = statSync(pgdata);
   const wal = join(pgdata, 'pg_wal');
   const isNested = isMountPoint(pgdata) && (lstatSync(wal, { throwIfNoEntry: false })?.dev ?? dev) !== dev;
+  const cramped = others
+    .filter(({ path, device }) => device !== dev && freeBytes(path) < bytesOn(device))
+    .map(({ path }) => `there is no room for a second copy of the tablespace in ${path}: add disk space`);
   const problems = [
     ...tablespaces.map(tablespaceProblem),
-    ...others
-      .filter(({ path, device }) => device !== dev && freeBytes(path) < bytesOn(device))
-      .map(({ path }) => `there is no room for a second copy of the tablespace in ${path}: add disk space`),
     isNested ? `${wal} is a mount point inside another: mount it elsewhere, and link to it` : undefined,
   ];
   return withObstacles(
-    { ...own, dataBytes: (own.dataBytes ?? 0) + bytesOn(dev) },
-    obstaclesTo('rebuild', ...problems),
+    own.dataBytes === undefined ? own : { ...own, dataBytes: own.dataBytes + bytesOn(dev) },
+    [...obstaclesTo('rebuild', ...problems), ...obstaclesTo('space', ...cramped)],
   );
 }
 
-function serverObstacles(context: Context, status: ServerStatus): replication.Obstacle[] {
-  if (status.recovery) return obstaclesTo('promotion', pgdataFullReason(context));
+function serverObstacles(
+  context: Context,
+  status: ServerStatus,
+  reports: ClusterView['reports'],
+): replication.Obstacle[] {
+  const missing = missingFilesReason(context.parameters.pgdata);
+  if (status.recovery) return obstaclesTo('promotion', missing ?? pgdataFullReason(context));
   return [
-    ...obstaclesTo('failover', ...outsideStandbys(context, status)),
-    ...obstaclesTo('copy', unreadableEntry(context)),
+    ...obstaclesTo('failover', ...outsideStandbys(context, status, reports)),
+    ...obstaclesTo('copy', missing, unreadableEntry(context)),
   ];
 }
 

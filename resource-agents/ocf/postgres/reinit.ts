@@ -28,7 +28,7 @@ export async function honorReinitRequest(context: Context): Promise<void> {
 
 async function canRebuild(context: Context): Promise<boolean> {
   try {
-    await checkRebuild(context, await readClusterView(context));
+    await checkRebuild(context, await readClusterView(context), 'requested');
     return true;
   } catch (error) {
     await noteInHistory(context, `reinit was declined; ${(error as Error).message}`);

@@ -22,7 +22,7 @@ export async function identifyPrimary(
 ): Promise<{ readonly system: string; readonly timeline: number; readonly at: bigint }> {
   // With this database name the password comes from the same line of .pgpass as that of the WAL receiver.
   const replicating = `${connection} dbname=replication replication=true`;
-  const result = await runAsServerUser(context, 'psql', ['-XAtqc', 'IDENTIFY_SYSTEM', replicating]);
+  const result = await runAsServerUser(context, 'psql', ['-XwAtqc', 'IDENTIFY_SYSTEM', replicating]);
   if (result.code !== 0)
     throw new AgentError(`cannot open a replication connection to the primary: ${lastLine(result)}`);
   const [system = '', timeline, at = ''] = result.stdout.trim().split('|');
@@ -91,7 +91,19 @@ export async function tablespacesOfPrimary(context: Context, connection: string)
   return locations.filter((each) => each.startsWith('/'));
 }
 
-async function queryPrimary(context: Context, connection: string, statement: string): Promise<string> {
+/** Returns what a rewind would delete because the primary has lost it. @throws AgentError */
+export async function missingOnPrimary(context: Context, connection: string): Promise<string | undefined> {
+  const names = await queryPrimary(
+    context,
+    connection,
+    `select string_agg(spcname, ', ') from pg_tablespace where spcname !~ '^pg_'
+      and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) name where name ~ '^PG_')`,
+  );
+  return names === '' ? undefined : `it lacks the files of the tablespace ${names}`;
+}
+
+/** Runs a statement on the server of a connection string. @throws AgentError */
+export async function queryPrimary(context: Context, connection: string, statement: string): Promise<string> {
   const result = await runOnPrimary(context, connection, statement);
   if (result.code !== 0) throw new AgentError(`query on the primary failed: ${lastLine(result)}`);
   return result.stdout.trim();
@@ -103,5 +115,5 @@ function runOnPrimary(
   statement: string,
   timeoutMs?: number,
 ): Promise<CommandResult> {
-  return runAsServerUser(context, 'psql', ['-XAtqc', statement, `${connection} dbname=postgres`], timeoutMs);
+  return runAsServerUser(context, 'psql', ['-XwAtqc', statement, `${connection} dbname=postgres`], timeoutMs);
 }

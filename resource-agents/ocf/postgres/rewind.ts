@@ -8,20 +8,21 @@ import { setAside, siblingPath } from '../../shared/database/set-aside.ts';
 import { removeStaleLocks } from '../../shared/processes/server-processes.ts';
 import { COPY_MS, copyOver, readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
-import { environmentErrorIn } from './server-log.ts';
+import { damageIn } from './server-log.ts';
 import { becomeStandby, isStandby } from './server-status.ts';
 import { setTablespacesAside } from './tablespaces.ts';
 
-/** Errors that mean the connection to the primary was lost or never established. */
-const DISCONNECTED = new RegExp(
+/** The errors that show that this data can never be rewound. After any other, the rewind is tried again. */
+const UNREWINDABLE = new RegExp(
   [
-    ...['connection to server .*failed', 'could not connect to server', 'no connection to the server'],
-    ...['server closed the connection', 'connection has been closed', 'terminating connection'],
-    ...['could not receive data from server', 'the database system is'],
+    ...['could not find previous WAL record', 'could not read WAL record', 'could not find common ancestor'],
+    ...['target server needs to use either data checksums', 'full_page_writes"? must be enabled'],
   ].join('|'),
 );
 /** `pg_rewind --progress` prints this just before it modifies anything. */
 const STARTS_WRITING = /need to copy/;
+/** Exit code of `run()` for a program that was killed. */
+const KILLED_CODE = 128;
 /** Node-specific configuration files, which pg_rewind would overwrite with the primary's. */
 const LOCAL_CONFIG_FILES = ['postgresql.conf', 'postgresql.auto.conf', 'pg_hba.conf', 'pg_ident.conf'];
 /** Settings for crash recovery: keep all WAL (a million megabytes), and log briefly and in English. */
@@ -31,6 +32,9 @@ const RECOVERY_SETTINGS = [
   'log_min_messages=warning',
   'lc_messages=C',
 ];
+
+/** A rewind has changed nothing, and only a rebuild can make the data follow the primary. */
+export class UnrewindableError extends AgentError {}
 
 /** Returns the marker file of a rewind in progress. No server may be started while it exists. */
 function rewindMark({ parameters }: Context): string {
@@ -77,11 +81,8 @@ async function recover(context: Context): Promise<void> {
   const args = ['--single', '-D', pgdata, ...settings.flatMap((each) => ['-c', each]), 'template1'];
   const result = await runAsServerUser(context, 'postgres', args, COPY_MS);
   if (result.code === 0) return;
-  const problem = environmentErrorIn(result.stderr);
-  if (problem !== undefined) throw new AgentError(`the server failed to start: ${problem}`);
-  // Unless it was merely terminated, the recovery would fail again, so mark the data as unusable.
-  if (/PANIC|FATAL/.test(result.stderr) && !/FATAL: +terminating/.test(result.stderr))
-    writeFileSync(rewindMark(context), '', { flag: 'wx' });
+  // The recovery would fail again, so mark the data as unusable.
+  if (damageIn(result.stderr) !== undefined) writeFileSync(rewindMark(context), '', { flag: 'wx' });
   throw new AgentError(`crash recovery failed: ${reasonOf(result)}`);
 }
 
@@ -98,15 +99,20 @@ export async function rewindTo(context: Context, connection: string): Promise<bo
   const version = Number(readFileSync(join(pgdata, 'PG_VERSION'), 'utf8'));
   if (config !== undefined && version >= 15) args.push(`--config-file=${config}`);
   writeFileSync(rewindMark(context), '', { flag: 'wx' });
-  const result = await runAsServerUser(context, 'pg_rewind', args, COPY_MS);
+  const result = await runAsServerUser(context, 'pg_rewind', args, COPY_MS, { env: { LC_ALL: 'C' } });
   const { uid, gid } = statSync(pgdata);
   for (const name of kept) {
     copyOver(siblingPath(pgdata, name), join(pgdata, name));
     if (process.getuid?.() === 0) lchownSync(join(pgdata, name), uid, gid);
     rmSync(siblingPath(pgdata, name));
   }
-  if (DISCONNECTED.test(result.stderr) && !STARTS_WRITING.test(result.stderr)) rmSync(rewindMark(context));
-  if (result.code !== 0) throw new AgentError(`pg_rewind failed: ${reasonOf(result)}`);
+  if (result.code !== 0) {
+    const message = `pg_rewind failed: ${reasonOf(result)}`;
+    // Only a program that has ended by itself has certainly printed all that it has done.
+    if (result.code >= KILLED_CODE || STARTS_WRITING.test(result.stderr)) throw new AgentError(message);
+    rmSync(rewindMark(context));
+    throw UNREWINDABLE.test(result.stderr) ? new UnrewindableError(message) : new AgentError(message);
+  }
   const output = `${result.stdout}${result.stderr}`;
   // Each promotion starts a timeline, so a former primary has diverged even if both timelines have the same ID.
   if (wasPrimary && /on the same timeline/.test(output))

@@ -1,42 +1,56 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
-import { unlessAbsent } from '@holdfast/agent-sdk';
+import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
+import type { Damage } from '../../shared/database/known-damage.ts';
 
 /** Only this much of the end of the log is read, since the cause of a failure is there. */
 const MAX_BYTES = 64 * 1024;
-/** Startup errors caused by the environment rather than the data, which a rebuild would not fix. */
-const ENVIRONMENT_ERRORS = new RegExp(
+/** The only startup errors that are certain to lie in the data. A rebuild would cure no other. */
+const DAMAGE_ERRORS: readonly (readonly [Damage, RegExp])[] = [
+  ['diverged', /^requested timeline \d+ (is not a child|does not contain minimum recovery point)/],
+  ['diverged', /^unexpected (previous )?timeline ID/],
+  ['log-removed', /^WAL was generated with "?wal_level=minimal/],
+  ['corrupt', /^could not locate (a valid|required) checkpoint record/],
   [
-    ...['TCP/IP sockets', 'Unix-domain sockets', 'lock file', 'shared memory', 'semaphores', 'No space left'],
-    ...[
-      'insufficient parameter settings',
-      'configuration file',
-      'pg_hba\\.conf',
-      'certificate',
-      'private key',
-    ],
-    // The binaries are from another major version.
-    'incompatible with server',
-    ...['invalid permissions', 'wrong ownership', 'could not access file "(?!base|global|pg_(?!stat_))'],
-  ].join('|'),
-);
+    'corrupt',
+    /^(WAL contains references to invalid pages|invalid page in block|incorrect checksum in control file)/,
+  ],
+  ['corrupt', /^(control file contains invalid|WAL ends before|replication checkpoint has wrong)/],
+  ['corrupt', /^(replication slot file .* has (wrong|corrupted)|checksum mismatch for replication slot)/],
+];
 
-/** Fatal errors of the WAL receiver, which do not stop the server. */
-const RECEIVER_ERRORS = /primary server|WAL stream/;
+/** Fatal errors of the WAL receiver and of sessions, which do not stop the server. */
+const HARMLESS_ERRORS = /primary server|WAL stream|^the database system is|^terminating /;
 
 /** Returns the current size of a log file, which is the offset of later messages. */
 export function endOfServerLog(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** Searches the log file from an offset for a fatal error that is not caused by the data. */
-export function environmentErrorInLog(path: string, from: number): string | undefined {
-  return environmentErrorIn(readTail(path, from));
+/** Searches the log file from an offset for the error that has stopped the server. */
+export function fatalErrorInLog(path: string, from: number): string | undefined {
+  return fatalErrorsIn(readTail(path, from)).at(-1);
 }
 
-/** Searches server output for a fatal error that is not caused by the data. */
-export function environmentErrorIn(log: string): string | undefined {
-  const reasons = [...log.matchAll(/(?:FATAL|PANIC): +(.+)/g)].map(([, reason]) => reason);
-  return reasons.find((reason = '') => ENVIRONMENT_ERRORS.test(reason) && !RECEIVER_ERRORS.test(reason));
+/** Returns the damage for which a server has exited. @throws AgentError for every other cause, known or not */
+export function damageInLog(path: string, from: number): Damage {
+  const damage = damageIn(readTail(path, from));
+  if (damage !== undefined) return damage;
+  throw new AgentError(
+    `the server failed to start: ${fatalErrorInLog(path, from) ?? `see ${path} and the server log`}`,
+  );
+}
+
+/** Searches server output for a fatal error that shows damage to the data. */
+export function damageIn(log: string): Damage | undefined {
+  const errors = fatalErrorsIn(log);
+  return DAMAGE_ERRORS.find(([, pattern]) => errors.some((each) => pattern.test(each)))?.[0];
+}
+
+function fatalErrorsIn(log: string): string[] {
+  const reasons = [...log.matchAll(/(?:FATAL|PANIC): +(?:[0-9A-Z]{5}: )?(.+)/g)].map(
+    ([, reason = '']) => reason,
+  );
+  return reasons.filter((reason) => !HARMLESS_ERRORS.test(reason));
 }
 
 /** Returns the first message about an invalid configuration, because the last one does not name the error. */

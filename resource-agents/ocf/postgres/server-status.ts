@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { AgentError, type CommandResult, type replication } from '@holdfast/agent-sdk';
+import { isRefusal, UNLOGGED_OPTIONS } from '../../shared/database/postgres-refusal.ts';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import { toleranceMs } from '../../shared/database/slow-servers.ts';
 import { HOT_STANDBY_LIMITS } from './hot-standby-limits.ts';
@@ -13,7 +14,19 @@ import { walPosition } from './wal-position.ts';
 /** Identifies the agent's own sessions. */
 export const APPLICATION_NAME = 'holdfast-agent';
 /** Matches the errors of a server that has no free connection. */
-export const NO_CONNECTION = /too many clients|connection slots/;
+const NO_CONNECTION = /too many clients|connection slots/;
+/** A lock on a catalog, as during VACUUM FULL, must end the status query with an error and not with silence. */
+const STATUS_LOCK_TIMEOUT_MS = 4000;
+
+/** A failed run of psql. */
+class QueryError extends AgentError {
+  readonly result: CommandResult;
+
+  constructor(result: CommandResult) {
+    super(`query on the local server failed: ${lastLine(result)}`);
+    this.result = result;
+  }
+}
 
 /** A standby as listed in the primary's `pg_stat_replication`. */
 export interface ConnectedStandby {
@@ -24,6 +37,8 @@ export interface ConnectedStandby {
   readonly flushed: string;
   /** Whether it receives WAL and matches `synchronous_standby_names`. */
   readonly confirms: boolean;
+  /** Null for a Unix socket. */
+  readonly address: string | null;
   /** The replication slot that the standby uses. */
   readonly slot: string | null;
 }
@@ -62,6 +77,14 @@ export interface ServerStatus extends Durability {
   readonly slots: SlotStatus;
   /** Timeline of the last completed checkpoint. */
   readonly checkpointTimeline: number;
+  /** `listen_addresses`. */
+  readonly listen: string;
+  /** The sessions of clients, how many of them are in a transaction, and the age of the oldest of those. */
+  readonly sessions: { readonly all: number; readonly open: number; readonly oldestSeconds: number | null };
+  /** Whether the last attempt to archive a WAL file has failed. */
+  readonly isArchiveFailing: boolean;
+  /** `update_process_title`. */
+  readonly hasTitles: boolean;
 }
 
 const STATUS_QUERY = `with files as materialized (select lower(name) as name, setting, error, seqno, sourcefile
@@ -92,15 +115,46 @@ select json_build_object(
   'restartSettings', (${RESTART_SETTINGS}),
   'slots', (${SLOT_STATUS_QUERY}),
   'checkpointTimeline', (select timeline_id from pg_control_checkpoint()),
+  'listen', current_setting('listen_addresses'),
+  'hasTitles', current_setting('update_process_title')::boolean,
+  'sessions', (select json_build_object('all', count(*), 'open', count(xact_start),
+    'oldestSeconds', round(extract(epoch from now() - min(xact_start)))) from pg_stat_activity
+    where backend_type = 'client backend' and application_name <> '${APPLICATION_NAME}'),
+  'isArchiveFailing', current_setting('archive_mode') <> 'off' and exists (select from pg_stat_archiver
+    where last_failed_time > coalesce(last_archived_time, '-infinity')),
   'standbys', (select json_agg(json_build_object('name', application_name, 'state', state,
     'confirms', sync_priority > 0 and state in ('streaming', 'catchup') and flush_lsn is not null,
+    'address', host(client_addr),
     'slot', (select min(slot_name::text) from pg_replication_slots where active_pid = pid),
     'flushed', coalesce(flush_lsn, '0/0') - '0/0'::pg_lsn || '')) from pg_stat_replication)
 ) from pg_is_in_recovery() r`;
 
 /** Queries the status of the local server. @throws AgentError if it does not respond */
 export async function readServerStatus(context: Context): Promise<ServerStatus> {
-  return JSON.parse(await query(context, STATUS_QUERY)) as ServerStatus;
+  return JSON.parse(await monitorQuery(context, STATUS_QUERY)) as ServerStatus;
+}
+
+/** Runs a recurring query that changes nothing, and keeps it out of the server's log. @throws AgentError */
+export function monitorQuery(context: Context, statement: string): Promise<string> {
+  return query(
+    context,
+    statement,
+    undefined,
+    `${UNLOGGED_OPTIONS} -c lock_timeout=${STATUS_LOCK_TIMEOUT_MS}`,
+  );
+}
+
+/** Returns what the server has answered if a query has failed although the server works, otherwise undefined. */
+export async function refusalIn(context: Context, error: unknown): Promise<string | undefined> {
+  if (!(error instanceof QueryError)) return undefined;
+  if (NO_CONNECTION.test(error.result.stderr)) return 'without a free connection: end a session';
+  if (!(await isRefusal(context, error.result, endpointArguments(context)))) return undefined;
+  return `while the server refuses it: ${lastLine(error.result).replace(/^.*(failed|ERROR): +/, '')}`;
+}
+
+function endpointArguments(context: Context): string[] {
+  const { port, socket } = localEndpoint(context);
+  return ['-h', socket, '-p', port, '-U', context.parameters.user];
 }
 
 /** Runs a statement on the local server. @throws AgentError */
@@ -108,18 +162,18 @@ export async function query(
   context: Context,
   statement: string,
   timeoutMs = toleranceMs(context) + 5000,
+  options = '',
 ): Promise<string> {
-  const { port, socket } = localEndpoint(context);
-  const where = ['-h', socket, '-p', port, '-U', context.parameters.user];
+  const where = endpointArguments(context);
   // Override server-wide timeouts, which would make the agent's queries fail.
   const env = {
-    PGOPTIONS: '-c statement_timeout=0 -c lock_timeout=0',
+    PGOPTIONS: `-c statement_timeout=0 -c lock_timeout=0 ${options}`,
     // libpq counts whole seconds, and may give up one of them early.
     PGCONNECT_TIMEOUT: String(Math.ceil(toleranceMs(context) / 1000) + 2),
     PGAPPNAME: APPLICATION_NAME,
   };
   const run = (database: string) =>
-    runAsServerUser(context, 'psql', [...where, '-d', database, '-XAtqc', statement], timeoutMs, { env });
+    runAsServerUser(context, 'psql', [...where, '-d', database, '-XwAtqc', statement], timeoutMs, { env });
   const result = await run('postgres');
   if (result.code === 0) return result.stdout.trim();
   if (NO_CONNECTION.test(result.stderr)) {
@@ -127,7 +181,7 @@ export async function query(
     const spare = await run('dbname=postgres replication=database');
     if (spare.code === 0) return spare.stdout.trim();
   }
-  throw new AgentError(`query on the local server failed: ${lastLine(result)}`);
+  throw new QueryError(result);
 }
 
 /**

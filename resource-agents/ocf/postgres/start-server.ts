@@ -7,7 +7,10 @@ import { removeStaleLocks } from '../../shared/processes/server-processes.ts';
 import { raisedSettings } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
 import { configErrorIn } from './server-log.ts';
-import { isStandby, readServerStatus } from './server-status.ts';
+import { isStandby, readServerStatus, refusalIn } from './server-status.ts';
+
+/** The usual errors during a start, which need no closer look. */
+const STARTING = /the database system is|No such file|Connection refused/;
 
 /**
  * Starts the server without waiting for it. @throws AgentError if its configuration is invalid
@@ -16,11 +19,8 @@ import { isStandby, readServerStatus } from './server-status.ts';
 export async function startServer(context: Context, overrides: readonly string[] = []): Promise<void> {
   const { pgdata, options } = context.parameters;
   removeStaleLocks(pgdata, pgdata, 0);
-  const config = configurationFile(context);
-  const settings = config === undefined ? [] : ['-c', `config_file=${config}`];
-  const checked = await runAsServerUser(context, 'postgres', ['-D', pgdata, ...settings, '-C', 'port']);
-  if (checked.code !== 0)
-    throw new AgentError(`invalid server configuration: ${configErrorIn(checked.stderr)}`);
+  await configuredValue(context, 'port');
+  const settings = fileArguments(context);
   const raised = isStandby(context) ? await raisedSettings(context, settings) : [];
   const given = [...settings, ...raised].map((each) => `'${each.replaceAll("'", `'\\''`)}'`).join(' ');
   const all = [given, options, ...overrides.map((each) => `-c ${each}`)].join(' ');
@@ -29,6 +29,20 @@ export async function startServer(context: Context, overrides: readonly string[]
   const own = { ...(await allGroups(context)), env: { HOLDFAST_PID_FILE: '' } };
   const result = await runAsServerUser(context, 'pg_ctl', args, 60_000, own);
   if (result.code !== 0) throw new AgentError(`pg_ctl failed: ${lastLine(result)}; see ${logOf(context)}`);
+}
+
+/** Reads a setting from the configuration files. @throws AgentError if they are invalid */
+export async function configuredValue(context: Context, name: string): Promise<string> {
+  const args = ['-C', name, '-D', context.parameters.pgdata, ...fileArguments(context)];
+  const result = await runAsServerUser(context, 'postgres', args);
+  if (result.code !== 0)
+    throw new AgentError(`invalid server configuration: ${configErrorIn(result.stderr)}`);
+  return result.stdout.trim();
+}
+
+function fileArguments(context: Context): string[] {
+  const config = configurationFile(context);
+  return config === undefined ? [] : ['-c', `config_file=${config}`];
 }
 
 /** Returns the file to which the server writes before its own logging starts. */
@@ -45,9 +59,10 @@ export function logOf(context: Context, debianLogs = '/var/log/postgresql'): str
     : join(pgdata, 'startup.log');
 }
 
-export async function acceptsQueries(context: Context): Promise<boolean> {
+/** Returns true once the server accepts connections, even if it refuses the agent. */
+export async function answersQueries(context: Context): Promise<boolean> {
   return readServerStatus(context).then(
     () => true,
-    () => false,
+    async (error) => !STARTING.test(String(error)) && (await refusalIn(context, error)) !== undefined,
   );
 }

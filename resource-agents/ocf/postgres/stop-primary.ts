@@ -1,4 +1,4 @@
-import { stopPostgres } from '../../shared/database/stop-postgres.ts';
+import { stopExceptArchiver } from '../../shared/database/stop-postgres.ts';
 import { isServer, signalAll } from '../../shared/processes/server-processes.ts';
 import { nodeOfStandby } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
@@ -10,9 +10,9 @@ const QUERY_MS = 1000;
 
 /**
  * Stops a primary without waiting `wal_sender_timeout` for consumers of WAL other than the cluster's standbys. Those
- * that use the virtual IP can no longer answer, because it has already stopped.
+ * that use the virtual IP can no longer answer, because it has already stopped. Returns true if the server is still archiving.
  */
-export async function stopPrimary(context: Context): Promise<void> {
+export async function stopPrimary(context: Context): Promise<boolean> {
   const rows = await query(context, 'select pid, application_name from pg_stat_replication', QUERY_MS).catch(
     () => '',
   );
@@ -20,5 +20,5 @@ export async function stopPrimary(context: Context): Promise<void> {
     .filter(([, , name = '']) => nodeOfStandby(context, name) === undefined)
     .map(([, pid]) => Number(pid));
   const timer = setTimeout(() => signalAll(others.filter(isServer), 'SIGTERM'), GRACE_MS);
-  await stopPostgres(context).finally(() => clearTimeout(timer));
+  return stopExceptArchiver(context).finally(() => clearTimeout(timer));
 }

@@ -7,9 +7,9 @@ import { addressOf, type ClusterView, slotsOf } from './cluster-view.ts';
 import { type ControlData, readControl, scanWal, shutdownId } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { initialStandbyNames } from './reconcile-primary.ts';
-import { SCORE, SCORE_DELAY_MS, scoreForDiskSpace } from './reconcile-standby.ts';
-import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
-import { acceptsQueries, logOf, startServer } from './start-server.ts';
+import { SCORE, SCORE_DELAY_MS, scoreForStorage } from './reconcile-standby.ts';
+import { endOfServerLog, fatalErrorInLog } from './server-log.ts';
+import { answersQueries, logOf, startServer } from './start-server.ts';
 import { formatPosition, newestTimelineStart, walPosition } from './wal-position.ts';
 
 /*
@@ -22,14 +22,18 @@ import { formatPosition, newestTimelineStart, walPosition } from './wal-position
 /** Milliseconds after which a server that has not written postmaster.pid is assumed to have exited. */
 const LOCK_MS = 3000;
 
-/** Returns the control data and report of a cleanly stopped primary, or undefined in any other state. */
+/**
+ * Returns the control data and report of a cleanly stopped primary, or undefined in any other state.
+ * @param isArchiving the server has only its archiving left to do, which changes no data
+ */
 export async function cleanShutdownOf(
   context: Context,
+  isArchiving = false,
 ): Promise<
   { readonly control: ControlData; readonly report: Omit<replication.CopyReport, 'node'> } | undefined
 > {
   const { pgdata } = context.parameters;
-  if (postmasterPid(pgdata) !== undefined) return undefined;
+  if (!isArchiving && postmasterPid(pgdata) !== undefined) return undefined;
   const control = await readControl(context);
   if (control.state !== 'shut down') return undefined;
   const { end } = await scanWal(context, { ...control, from: control.checkpoint });
@@ -55,7 +59,7 @@ export async function offerStoppedPrimary(context: Context, view: ClusterView): 
     return false;
   const stopped = await cleanShutdownOf(context);
   const verdict = stopped !== undefined && mayResume(context, view, stopped.control);
-  const score = scoreForDiskSpace(context, SCORE.stoppedPrimary);
+  const score = scoreForStorage(context, SCORE.stoppedPrimary);
   if (!stopped || verdict === false || score === undefined) return false;
   writeFileSync(waitingFile(context), '');
   // Delay the score after a demotion, because an update would abort the transition in progress.
@@ -99,20 +103,19 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
     throw new AgentError(
       'another instance was promoted at the same time, or the replication record was changed',
     );
-  const others = view.reports.map((each) => each.node);
   changeSettings(context, {
     ...RECOVERY_SETTINGS,
-    synchronous_standby_names: initialStandbyNames(context, others),
+    synchronous_standby_names: initialStandbyNames(context, view.reports),
   });
   for (const signal of ['standby.signal', 'recovery.signal']) rmSync(join(pgdata, signal), { force: true });
   const logged = endOfServerLog(logOf(context));
   await startServer(context);
   const lockAtMs = performance.now() + LOCK_MS;
   const isUp = await context.waitUntil(async () => {
-    if (postmasterPid(pgdata) !== undefined) return acceptsQueries(context);
+    if (postmasterPid(pgdata) !== undefined) return answersQueries(context);
     if (performance.now() < lockAtMs) return false;
     throw new AgentError(
-      `the server failed to start: ${environmentErrorInLog(logOf(context), logged) ?? `see ${logOf(context)}`}`,
+      `the server failed to start: ${fatalErrorInLog(logOf(context), logged) ?? `see ${logOf(context)}`}`,
     );
   });
   if (!isUp) throw new AgentError('the server did not start in time');

@@ -19,7 +19,8 @@ export const COMMIT_SETTINGS = `select json_agg(json_build_object('value', value
       || coalesce(' in database ' || datname, '')
     from pg_db_role_setting cross join unnest(setconfig) item left join pg_roles r on r.oid = setrole
       left join pg_database d on d.oid = setdatabase
-    where item like 'synchronous_commit=%') scopes`;
+    where item like 'synchronous_commit=%'
+  union all select subsynccommit, ' for subscription ' || subname from pg_subscription where subenabled) scopes`;
 
 /** A report is a node attribute, so it cannot name every role of a large database. */
 const MAX_NAMED = 5;

@@ -32,7 +32,8 @@ export function directoryState(pgdata: string): DirectoryState {
 /** Returns true if the directory holds an incomplete run of `makeDatabase`, which is safe to discard. */
 export function isBeingCreated(pgdata: string): boolean {
   const names = listOrNone(pgdata);
-  return names.includes(STAGING) || names.includes(FINISHED);
+  // A database beside the remains of an attempt was put there afterwards, as by the restore of a backup.
+  return (names.includes(STAGING) && !names.includes('PG_VERSION')) || names.includes(FINISHED);
 }
 
 /** Populates an empty directory with a complete data directory. @throws AgentError */

@@ -2,13 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError } from '@holdfast/agent-sdk';
 import { isServer, postmasterPid, serverProcesses, signalAll } from '../processes/server-processes.ts';
 import type { ServerContext } from './server-programs.ts';
-import { skipStuckArchiver } from './stuck-archiver.ts';
+import { skipStuckArchiver, unarchivedSegments, waitsOnlyForArchiver } from './stuck-archiver.ts';
 
 /** Part of the timeout reserved for an immediate shutdown. */
 const IMMEDIATE_RESERVE_MS = 10_000;
 /** Part of the timeout reserved for killing leftover processes. */
 const KILL_RESERVE_MS = 2000;
 const POLL_MS = 10;
+const ARCHIVER_POLL_MS = 300;
 const SHUTDOWN_SIGNALS = { fast: 'SIGINT', immediate: 'SIGQUIT' } as const;
 
 /**
@@ -42,6 +43,27 @@ export async function stopPostgres(context: ServerContext, timeoutMs = context.r
     return left.size === 0;
   }, leftMs());
   if (!allExited) throw new AgentError(`cannot kill server processes: ${[...left].join(' ')}`);
+}
+
+/**
+ * Stops the server like `stopPostgres`, but returns true as soon as nothing but archiving is left to do. The server then
+ * exits by itself, and the caller must see to it that it does.
+ */
+export async function stopExceptArchiver(context: ServerContext): Promise<boolean> {
+  const { pgdata } = context.parameters;
+  const pid = postmasterPid(pgdata);
+  if (pid !== undefined) {
+    signalAll([pid], SHUTDOWN_SIGNALS.fast);
+    let dueMs = performance.now() + ARCHIVER_POLL_MS;
+    for (; isServer(pid) && context.remainingMs > 2 * IMMEDIATE_RESERVE_MS; await sleep(POLL_MS)) {
+      if (performance.now() < dueMs) continue;
+      signalAll(serverProcesses(pgdata), 'SIGCONT');
+      if (unarchivedSegments(pgdata) > 0 && (await waitsOnlyForArchiver(context))) return true;
+      dueMs = performance.now() + ARCHIVER_POLL_MS;
+    }
+  }
+  await stopPostgres(context);
+  return false;
 }
 
 /** Returns whether the server exits in time. `pg_ctl stop` polls only every 100 ms, which delays a switchover. */

@@ -32,14 +32,16 @@ export async function skipStuckArchiver(context: ServerContext, signal: AbortSig
   }
 }
 
-async function waitsOnlyForArchiver(context: ServerContext): Promise<boolean> {
+/** Returns true once a shutdown has written its checkpoint and sent it to the standbys. */
+export async function waitsOnlyForArchiver(context: ServerContext): Promise<boolean> {
   const { pgdata } = context.parameters;
   const { stdout } = await runAsServerUser(context, 'pg_controldata', ['-D', pgdata]);
   if (!/^Database cluster state:\s*shut down/m.test(stdout)) return false;
   return !serverProcesses(pgdata).some((pid) => titleOf(pid).includes('walsender'));
 }
 
-function unarchivedSegments(pgdata: string): number {
+/** Returns the number of WAL files that wait for the archive. */
+export function unarchivedSegments(pgdata: string): number {
   try {
     return readdirSync(join(pgdata, 'pg_wal/archive_status')).filter((name) => name.endsWith('.ready'))
       .length;

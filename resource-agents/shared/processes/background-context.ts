@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentContext, type Parameters, parameter, unlessAbsent } from '@holdfast/agent-sdk';
 
@@ -22,6 +22,7 @@ const PARAMETER = /^OCF_RESKEY_(?!CRM_meta_)/;
 export function saveParameters(context: AgentContext): void {
   const path = parameterFile(context);
   const given = Object.entries(context.environment).filter(([name]) => PARAMETER.test(name));
+  mkdirSync(context.runFolder, { recursive: true });
   rmSync(`${path}.new`, { force: true });
   writeFileSync(`${path}.new`, JSON.stringify(Object.fromEntries(given)), { mode: 0o600 });
   renameSync(`${path}.new`, path);

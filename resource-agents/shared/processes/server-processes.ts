@@ -21,7 +21,7 @@ export function serverProcesses(pgdata: string): number[] {
   if (!hasProc()) return [postmasterPid(pgdata)].filter((pid) => pid !== undefined);
   const servers = readdirSync('/proc')
     .map(Number)
-    .filter((pid) => pid > 1 && isServer(pid));
+    .filter((pid) => pid > 1 && isServer(pid) && !isInContainer(pid, pgdata));
   const postmasters = new Set(servers.filter((pid) => dataDirectoryOf(pid) === resolve(pgdata)));
   const directories = new Set(
     [pgdata, ...[...postmasters].map(cwdOf)].map(fileId).filter((id) => id !== undefined),
@@ -83,9 +83,17 @@ function lockHolder(path: string): number | undefined {
 /** Returns true if the process runs `postgres` with this data directory as its cwd or `-D` argument. */
 function isOfServer(pid: number, pgdata: string): boolean {
   if (!hasProc()) return true;
-  if (!runsServer(pid)) return false;
+  if (!runsServer(pid) || isInContainer(pid, pgdata)) return false;
   const own = fileId(pgdata);
   return dataDirectoryOf(pid) === resolve(pgdata) || (own !== undefined && fileId(cwdOf(pid)) === own);
+}
+
+/** A server in a container may use the same path for other data. It is ours only if it is inside our very directory. */
+function isInContainer(pid: number, pgdata: string): boolean {
+  const root = fileId(`/proc/${pid}/root/.`);
+  if (root === undefined || root === fileId('/')) return false;
+  const cwd = fileId(cwdOf(pid));
+  return cwd === undefined || cwd !== fileId(pgdata);
 }
 
 function cwdOf(pid: number): string {

@@ -56,6 +56,7 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
       n1.query('create table t (v text)');
       for (const each of [n2, n3]) await reported(each).toMatchObject({ upstream: 'n1', lag: 0n });
       await run(n2, 'stop');
+      sh(`cp -a ${n2.pgdata} ${n3.pgdata}-lagging`);
       n1.query("insert into t values ('only-on-n3')");
       await expect.poll(() => n3.query('table t'), POLL_OPTIONS).toBe('only-on-n3');
       for (const each of [n3, n1]) {
@@ -95,6 +96,20 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))(
       expect(rows).toBe('new\n');
       await reported(n3).toMatchObject({ role: 'replica', upstream: 'n2' });
       expectSaved();
+    });
+
+    test('never serves them if only the archive has them', async () => {
+      const archive = `${agents.directory}/archive`;
+      const [last = ''] = sh(`grep -al only-on-n3 ${n3.pgdata}/pg_wal/0*`).split('\n');
+      // The former primary has archived the commit, and the new one has archived nothing yet.
+      sh(`cp -p ${last} ${archive} && rm ${archive}/0000000${n2.timeline()}* && rm -r ${n3.pgdata}`);
+      sh(`mv ${n3.pgdata}-lagging ${n3.pgdata}`);
+      await run(n3, 'start');
+      const served = () =>
+        sh(`psql -h 127.0.0.1 -p ${n3.port} -U postgres -Atc 'table t' 2> /dev/null || true`);
+      let rows = '';
+      await expect.poll(() => (rows = served()), POLL_OPTIONS).not.toBe('');
+      expect(rows).toBe('new\n');
     });
 
     test('saves its commits without pg_waldump', async () => {

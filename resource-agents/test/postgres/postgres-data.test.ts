@@ -27,7 +27,7 @@ import { nextTimeline, prepareTimeline, withReserved } from '../../ocf/postgres/
 import { type Context, PARAMETERS } from '../../ocf/postgres/parameters.ts';
 import { postgres } from '../../ocf/postgres/postgres.ts';
 import { dropHalfRewound, isHalfRewound, rewindTo } from '../../ocf/postgres/rewind.ts';
-import { configErrorIn, endOfServerLog, environmentErrorInLog } from '../../ocf/postgres/server-log.ts';
+import { configErrorIn, damageInLog, endOfServerLog } from '../../ocf/postgres/server-log.ts';
 import { becomeStandby } from '../../ocf/postgres/server-status.ts';
 import { logOf } from '../../ocf/postgres/start-server.ts';
 import { endOfWal, formatLsn, parseLsn, timelineHistory } from '../../ocf/postgres/wal-position.ts';
@@ -93,7 +93,7 @@ describe('a partly rewound data directory', () => {
   });
 });
 
-test('a data directory is abandoned after a failed rewind, but not if the primary was merely unreachable', async () => {
+test('a data directory is abandoned after a failed rewind only if that has begun to write', async () => {
   const programs = join(directory, 'bin');
   mkdirSync(programs);
   makeData(join(directory, 'main'));
@@ -117,7 +117,7 @@ test('a data directory is abandoned after a failed rewind, but not if the primar
   expect(isHalfRewound(context)).toBe(true);
   rmSync(join(directory, 'main.rewinding'));
   expect(await rewind('pg_rewind: error: could not fetch remote file')).toContain('remote file');
-  expect(isHalfRewound(context)).toBe(true);
+  expect(isHalfRewound(context)).toBe(false);
 });
 
 test('a data directory is not abandoned when the disk fills up during recovery, in any server locale', async () => {
@@ -270,34 +270,35 @@ test("selects the programs that match the data directory's version, in any distr
   expect(found).toEqual([debian, suse, redHat, alpine]);
 });
 
-test('a start failure caused by the environment is not a reason to rebuild the replica', () => {
+test('only a start failure from known damage is a reason to rebuild the replica', () => {
   const log = join(directory, 'startup.log');
-  const problem = (...lines: string[]) => {
-    writeFileSync(log, 'FATAL:  lock file "old" exists\n');
+  const damage = (...lines: string[]) => {
+    writeFileSync(log, 'PANIC:  could not locate a valid checkpoint record\n');
     const before = endOfServerLog(log);
     appendFileSync(log, `${lines.map((line) => `2026-12-23 04:00:00 UTC [7] ${line}`).join('\n')}\n`);
-    return environmentErrorInLog(log, before);
+    return damageInLog(log, before);
   };
-  const address = 'LOG:  could not bind IPv4 address "0.0.0.0": Address already in use';
-  expect(problem(address, 'FATAL:  could not create any TCP/IP sockets')).toMatch(
-    /^could not create any TCP/,
-  );
-  expect(
-    problem(
-      'FATAL:  recovery aborted because of insufficient parameter settings',
-      'DETAIL:  max_connections = 50 is a lower setting than on the primary server, where its value was 100.',
-    ),
-  ).toContain('insufficient');
-  expect(
-    problem('FATAL:  could not access file "pg_stat_statements": No such file or directory'),
-  ).toBeDefined();
-  expect(problem('FATAL:  database files are incompatible with server')).toBeDefined();
-  expect(problem('FATAL:  could not access file "pg_xact/0000": No such file or directory')).toBeUndefined();
+  for (const error of [
+    'could not create any TCP/IP sockets',
+    'recovery aborted because of insufficient parameter settings',
+    'database files are incompatible with server',
+    'could not access file "pg_xact/0000": No such file or directory',
+    'directory "/srv/fast" does not exist',
+    'an error of a future version',
+  ])
+    expect(() => damage(`FATAL:  ${error}`, 'FATAL:  the database system is starting up')).toThrow(error);
   const receiver = 'could not connect to the primary server: SSL error: certificate verify failed';
-  expect(problem(`FATAL:  ${receiver}`)).toBeUndefined();
-  expect(problem('PANIC:  could not locate a valid checkpoint record')).toBeUndefined();
-  expect(problem("FATAL:  requested timeline 3 is not a child of this server's history")).toBeUndefined();
-  expect(environmentErrorInLog(join(directory, 'none'), 0)).toBeUndefined();
+  expect(() => damage(`FATAL:  ${receiver}`)).toThrow(`see ${log}`);
+  expect(() => damageInLog(join(directory, 'none'), 0)).toThrow('failed to start');
+  expect(damage('PANIC:  could not locate a valid checkpoint record')).toBe('corrupt');
+  expect(damage("FATAL:  requested timeline 3 is not a child of this server's history")).toBe('diverged');
+});
+
+test('a backup that is restored beside the remains of an interrupted copy is a database', () => {
+  mkdirSync(join(directory, 'holdfast-initdb'));
+  expect(directoryState(directory)).toBe('unfinished');
+  makeData(directory);
+  expect(directoryState(directory)).toBe('database');
 });
 
 test.skipIf(!isRoot)(

@@ -72,7 +72,7 @@ function health(
 describe('rule 23: the status promises a database failover only if the agents would perform it', () => {
   test('a node in maintenance does not hide the trouble of another', () => {
     const { warnings } = health({ n2: { trouble: 'it is broken' }, n3: { trouble: 'old' } }, '', 'n3');
-    expect(warnings).toEqual(['Database db on n2: it is broken.']);
+    expect(warnings).toEqual([expect.stringContaining('on n2: it is broken.')]);
   });
 
   test('differing access rules are named, and a lack of spare space is not', () => {

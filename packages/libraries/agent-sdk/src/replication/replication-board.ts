@@ -2,7 +2,9 @@ import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   advancedRecord,
+  CHECKPOINT_REQUEST,
   type CopyReport,
+  checkpointRequestName,
   type DataPosition,
   REINIT_RESPONSE,
   type ReplicationRecord,
@@ -213,6 +215,31 @@ export class ReplicationBoard {
       '--private',
     ]);
     return isAccepted;
+  }
+
+  /**
+   * Serves a switchover's request for a checkpoint. A primary that reports `wantsCheckpoint` calls this in each monitor.
+   * @param begin starts a checkpoint without waiting for it, and returns a word that identifies it
+   * @param isComplete whether the checkpoint with that word has ended
+   */
+  async serveCheckpointRequest(
+    begin: () => Promise<string>,
+    isComplete: (word: string) => boolean,
+  ): Promise<void> {
+    const name = checkpointRequestName(this.#resource);
+    const value = (await this.#attributes(name)).find(({ node }) => node === this.#context.nodeName)?.value;
+    if (!value || value === CHECKPOINT_REQUEST.done) return;
+    const isNew = value === CHECKPOINT_REQUEST.requested;
+    if (!isNew && !isComplete(value)) return;
+    const answer = isNew ? await begin() : CHECKPOINT_REQUEST.done;
+    await runClusterCommand(this.#context, [
+      'attrd_updater',
+      '--name',
+      name,
+      '--update',
+      answer,
+      '--private',
+    ]);
   }
 
   /** Returns the nodes in the local node's partition. */
