@@ -40,7 +40,7 @@ import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-stan
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
 import { unfinishedRecoveryReason } from './recovery-target.ts';
 import { checkRebuild, PostponedError } from './rehearsal-facts.ts';
-import { missingOnPrimary, prepareForRewind } from './remote-primary.ts';
+import { missingOnPrimary, prepareForRewind, requireRewindPrivileges } from './remote-primary.ts';
 import {
   dropHalfRewound,
   isHalfRewound,
@@ -316,8 +316,9 @@ async function rejoinPrimary(
   // Fail early on a full disk, where the rewind would fail and the data would be discarded needlessly.
   const diskError = pgdataFullReason(context);
   if (diskError !== undefined) throw new AgentError(diskError);
-  await prepareForRewind(context, connection);
+  await requireRewindPrivileges(context, connection);
   await guard(() => missingOnPrimary(context, connection));
+  await prepareForRewind(context, connection);
   // Without a known fork, a rewind could discard anything.
   if (diverged && diverged.range === undefined) return rebuild(context, view, connection, damage);
   if (diverged) await keepDivergedWal(context, view, diverged);

@@ -1,7 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { AgentState } from '@holdfast/agent-sdk';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import type { RehearsalFacts } from '../../shared/database/rehearsal.ts';
+import { configurationFile } from '../../shared/database/server-paths.ts';
 import { titleOf } from '../../shared/database/stuck-archiver.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -17,7 +19,7 @@ import { wantsCheckpoint } from './switchover-facts.ts';
  */
 
 /** The longest time between two full checks. */
-const FULL_CHECK_MS = 15_000;
+const FULL_CHECK_MS = 30_000;
 /** Number of full checks in a row that must have found the same. */
 const STEADY_CHECKS = 3;
 
@@ -109,7 +111,11 @@ function appearanceOf(context: Context): string | undefined {
       .map((child) => `${child} ${titleOf(Number(child))}`)
       .filter((each) => !/ idle[\0 ]*$/.test(each));
     const storage = [missingFilesReason(pgdata), hasSpaceToTakeOver(context)];
-    return JSON.stringify([pid, titles, storage, context.parameters, context.intervalMs]);
+    const main = configurationFile(context) ?? join(pgdata, 'postgresql.conf');
+    const edits = [main, join(dirname(main), 'pg_hba.conf'), join(pgdata, 'postgresql.auto.conf')].map(
+      (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs,
+    );
+    return JSON.stringify([pid, titles, storage, edits, context.parameters, context.intervalMs]);
   } catch {
     return undefined;
   }

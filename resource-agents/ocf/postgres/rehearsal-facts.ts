@@ -25,7 +25,7 @@ import { tablespaceLocations, tablespaceProblem } from './tablespaces.ts';
 
 const NOT_COPIED = /^(pg_wal|pg_replslot|pgsql_tmp.*)$/;
 /** The pauses between two examinations of this node, and of its connections to the others, while nothing changes. */
-const STEADY_SECONDS = { local: 25, peers: 60 };
+const STEADY_SECONDS = { local: 50, peers: 80 };
 /** A digest of the rules that admit clients over TCP. Those for replication are tested with real connections. */
 const ACCESS_RULES = `select left(encode(sha256(convert_to(coalesce(string_agg(
     row(type, database, user_name, address, netmask, auth_method)::text, ' ' order by line_number), ''), 'UTF8')), 'hex'), 8)

@@ -52,15 +52,19 @@ export async function hasRemovedWal(
   return (await runOnPrimary(context, connection, oldest)).stdout.trim() === 't';
 }
 
+/** Checks that `replication_user` may do what a rewind does. @throws AgentError */
+export async function requireRewindPrivileges(context: Context, connection: string): Promise<void> {
+  await identifyPrimary(context, connection);
+  const problem = await missingRewindPrivileges(context, (text) => queryPrimary(context, connection, text));
+  if (problem !== undefined) throw new AgentError(problem);
+}
+
 /**
  * Waits until the primary has completed a checkpoint on its new timeline. Before version 16, `pg_rewind` reads the
- * timeline from the last checkpoint and would find nothing to rewind. @throws AgentError, also for a missing privilege,
- * which would otherwise cause a rebuild
+ * timeline from the last checkpoint and would find nothing to rewind. @throws AgentError
  */
 export async function prepareForRewind(context: Context, connection: string): Promise<void> {
   const { timeline } = await identifyPrimary(context, connection);
-  const problem = await missingRewindPrivileges(context, (text) => queryPrimary(context, connection, text));
-  if (problem !== undefined) throw new AgentError(problem);
   // If the role may not run CHECKPOINT, the primary's monitor does; see `checkpointForRewind`.
   await runOnPrimary(context, connection, 'checkpoint', 60_000);
   const hasCheckpoint = async () =>

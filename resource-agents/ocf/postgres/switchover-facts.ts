@@ -4,7 +4,7 @@ import type { Context } from './parameters.ts';
 import type { ServerStatus } from './server-status.ts';
 
 /** With less WAL since the last checkpoint, the shutdown has too few pages to write for another to be worthwhile. */
-const CHECKPOINT_BYTES = 16n * 1024n * 1024n;
+const CHECKPOINT_BYTES = 64n * 1024n * 1024n;
 /** More WAL files than this are a backlog of the archive. */
 const BACKLOG_FILES = 8;
 const MAX_NAMED = 5;

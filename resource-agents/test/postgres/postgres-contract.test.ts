@@ -19,7 +19,7 @@ import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 import { PostgresNode, PROGRAMS, prepareNodes } from '../postgres-node.ts';
 
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
-const POLL_OPTIONS = { timeout: 90_000, interval: 300 };
+const POLL_OPTIONS = { timeout: 60_000, interval: 300 };
 const AS_POSTGRES = 'cd / && setpriv --reuid=postgres --regid=postgres --clear-groups';
 
 /** Before each test, n1 is the primary and n2 its synchronous standby. */
@@ -126,7 +126,8 @@ describe.skipIf(isMissing(needs, 'the contract of PostgreSQL'))(
       );
       restore();
       restore = putRule(n2, 'host app app 192.0.2.0/24 trust');
-      await after(n1, obstacles).toBe('');
+      await after(n1, () => reportOf(n1)?.accessRules).toBeDefined();
+      expect(obstacles()).toBe('');
       await after(n2, () => replicaWarnings(reportOf(n2)!, reports()).join()).toContain(
         'client access differ',
       );
@@ -215,7 +216,7 @@ describe.skipIf(isMissing(needs, 'the contract of PostgreSQL'))(
       n1.query("select pg_create_logical_replication_slot('feed', 'pgoutput')");
       writeFileSync(join(archive, 'hold'), '');
       const last = n1
-        .query("insert into t values ('x'); select pg_walfile_name(pg_switch_wal());".repeat(3))
+        .query("insert into t values ('x'); select pg_walfile_name(pg_switch_wal());".repeat(6))
         .split('\n')
         .at(-1);
       n1.query("insert into t values ('last')");
