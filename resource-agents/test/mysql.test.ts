@@ -49,6 +49,11 @@ describe('GTID sets', () => {
     expect(replication.compareData(published, at(other))).toBe(relation);
   });
 
+  test('with very many gaps are compared in linear time', () => {
+    const odd = `a:${Array.from({ length: 100_000 }, (_, each) => 2 * each + 1).join(':')}`;
+    expect(countMissing(odd, [odd.replace(':1:', ':')])).toBe(1n);
+  });
+
   test('are subtracted like sets of numbers', () => {
     const numbers = (bits: number) => [1, 2, 3, 4, 5].filter((each) => bits & (1 << (each - 1)));
     const text = (bits: number) =>

@@ -1,13 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
-import { binlogStateAt, includes, positionOf } from './gtid.ts';
+import { binlogStateAt, includes, isAmbiguous, positionOf } from './gtid.ts';
 import { readState } from './read-state.ts';
 
 /** Prefixes of mariadb-backup's metadata files. The second is used since MariaDB 11.1. */
 export const INFO_PREFIXES = ['xtrabackup_', 'mariadb_backup_'];
+
+/** The server reads the binary log from the start of the file. */
+const SCAN_MS = 120_000;
 
 /** The source's binary log position at the time of a backup. */
 export interface BackupInfo {
@@ -34,6 +37,23 @@ export function readBackupInfo(directory: string): BackupInfo {
     [];
   if (!file || !offset || !gtid) throw new AgentError('the backup has no GTID position');
   return { file, offset: BigInt(offset), gtid };
+}
+
+/** @throws AgentError if a backup's GTIDs do not identify its database, and none of the servers has written its log */
+export async function requireKnownSource(
+  servers: readonly SqlClient[],
+  { file, offset, gtid }: BackupInfo,
+): Promise<void> {
+  if (!isAmbiguous(gtid)) return;
+  const statement = `select binlog_gtid_pos(${quoted(basename(file))}, ${offset}) as found`;
+  const rows = await Promise.all(
+    servers.map((each) => each.query(statement, SCAN_MS).catch(() => undefined)),
+  );
+  const sorted = (list = '') => list.split(',').sort().join();
+  if (!rows.some((each) => sorted(each?.found) === sorted(gtid)))
+    throw new AgentError(
+      `the backup may be of another database, because no server has GTID ${gtid} at position ${offset} of ${file}`,
+    );
 }
 
 /**

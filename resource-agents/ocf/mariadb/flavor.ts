@@ -14,7 +14,7 @@ import {
   primaryServerId,
   withActualDomain,
 } from './gtid.ts';
-import { lostCommits, mayBeErrant, prepareAdoptedData, reconcileEmpty } from './lineage.ts';
+import { lostCommits, mayBeErrant, prepareAdoptedData, reconcileEmpty, undoEmpty } from './lineage.ts';
 import { isPositionDurable, type MariadbState, readState } from './read-state.ts';
 import { seeding } from './seeding.ts';
 import { readStoppedPosition } from './stopped-position.ts';
@@ -57,6 +57,7 @@ export const MARIADB: Flavor<MariadbState> = {
     gtidWaitFunction: 'master_gtid_wait',
     statusTable: 'information_schema.global_status',
     eventTable: 'mysql.event',
+    tablespaceTable: '(select filename as path from information_schema.innodb_sys_tablespaces) as t',
   },
   seeding,
 
@@ -108,6 +109,7 @@ export const MARIADB: Flavor<MariadbState> = {
   countErrant: (own, primary) => replication.dataBeyond(own.position, primary.position),
   mayBeErrant: ({ position }, _source, reported) => mayBeErrant(position, reported),
   reconcileEmpty,
+  undoEmpty,
   lostCommits: (node, { position }, record) => lostCommits(node, position, record),
   planPromotion({ position, domain }, record, positions) {
     const serverId = primaryServerId(record, positions, Math.random());

@@ -9,6 +9,8 @@ const FIRST_SERVER_ID = 1_000_001;
 const END_SERVER_ID = 2 ** 30;
 /** The first primary draws its server ID from this many, so that two databases do not share a history. */
 const FIRST_IDS = 2 ** 29;
+/** More promotions than a database has had that began with the first server ID. */
+const COUNTED_IDS = 10_000;
 /** If the replication record was lost, the next primary skips between one and two times this many server IDs. */
 const SKIPPED_IDS = 500_000;
 
@@ -78,6 +80,11 @@ export function primaryServerId(
   if (!record && used.length === 0) return FIRST_SERVER_ID + Math.floor(FIRST_IDS * random);
   const skipped = record ? 0 : Math.floor(SKIPPED_IDS * (1 + random));
   return Math.max(FIRST_SERVER_ID + (record?.term ?? 0), ...used.map((id) => id + 1 + skipped));
+}
+
+/** Returns true if other databases may have the same GTIDs. Earlier versions gave every first primary the same ID. */
+export function isAmbiguous(position: string): boolean {
+  return readGtids(position).every(({ server }) => Number(server) < FIRST_SERVER_ID + COUNTED_IDS);
 }
 
 /** Returns the server IDs in a history that belong to primaries which this agent has promoted. */

@@ -19,18 +19,28 @@ export function mayBeErrant(position: DataPosition, reported: DataPosition = {})
   return replication.dataBeyond(Object.fromEntries(local), reported) > 0n;
 }
 
-/**
- * Takes back the sequence numbers of errant transactions, which the primary needs for its own. Only a new binary log
- * can do that. An interruption leaves that log empty, which `prepareAdoptedData` repairs.
- */
+/** Returns the states after `undoEmpty`, or undefined if that is not possible. */
 export async function reconcileEmpty(
   context: Context,
   pair: ServerPair<MariadbState>,
   gtids: readonly string[],
 ): Promise<ServerPair<MariadbState> | undefined> {
-  const { applied, gtid, binlogState } = pair.own;
+  return (await undoEmpty(context, pair.own, gtids))
+    ? { ...pair, own: await readState(new Sql(context)) }
+    : undefined;
+}
+
+/**
+ * Takes back the sequence numbers of errant transactions, which the primary needs for its own. Only a new binary log
+ * can do that. An interruption leaves that log empty, which `prepareAdoptedData` repairs.
+ */
+export async function undoEmpty(
+  context: Context,
+  { applied, gtid, binlogState }: MariadbState,
+  gtids: readonly string[],
+): Promise<boolean> {
   const errant = gtids.filter((each) => !includes(applied, each));
-  if (errant.length === 0 || BigInt(errant.length) !== countBehind(applied, gtid)) return undefined;
+  if (errant.length === 0 || BigInt(errant.length) !== countBehind(applied, gtid)) return false;
   context.log(
     'warn',
     `resetting the binary log: the errant transactions ${errant.join(', ')} have changed no data`,
@@ -40,7 +50,7 @@ export async function reconcileEmpty(
   await sql.query(`stop slave sql_thread;
     execute immediate if(@@global.gtid_binlog_state = ${quoted(binlogState)}, 'reset master', 'do 0');
     set global gtid_binlog_state=${quoted(binlogStateAt(binlogState, applied))}`);
-  return { ...pair, own: await readState(sql) };
+  return true;
 }
 
 /**

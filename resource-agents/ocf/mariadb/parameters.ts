@@ -9,6 +9,7 @@ export const PARAMETERS = {
     longText:
       'If mariadb-backup is installed on both nodes, the primary connects to this port on a new replica and ' +
       'sends a backup. If that fails, a dump is used. 0: always use a dump.',
+    reloadable: true,
     default: 4444,
     min: 0,
     max: 65_535,
@@ -19,6 +20,7 @@ export const PARAMETERS = {
       'A shell command, run as the system user, that restores a prepared mariadb-backup backup into the empty ' +
       'directory $HOLDFAST_DATADIR. If the command fails or the backup is rejected, the data is copied from the ' +
       'primary.',
+    reloadable: true,
   }),
 };
 

@@ -1,12 +1,13 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { AgentError, NotInstalledError } from '@holdfast/agent-sdk';
+import { Addresses } from '../../shared/mysql-family/addresses.ts';
 import { findProgram, logFile, makeEmptyDatabase } from '../../shared/mysql-family/data-directory.ts';
 import { runFile, type Seeding } from '../../shared/mysql-family/flavor.ts';
 import { finishSeeding, seedProcess } from '../../shared/mysql-family/seed-replica.ts';
 import { killServer, startServer } from '../../shared/mysql-family/server.ts';
 import { Sql } from '../../shared/mysql-family/sql.ts';
 import { signalAll } from '../../shared/processes/server-processes.ts';
-import { locateInHistory, readBackupInfo } from './backup-position.ts';
+import { locateInHistory, readBackupInfo, requireKnownSource } from './backup-position.ts';
 import { receiveBackup } from './backup-receiver.ts';
 import { startSenders, stopSenders } from './backup-sender.ts';
 import {
@@ -85,7 +86,10 @@ async function restoreBackup(
     if (method === 'mariadb-backup') position = await receiveBackup(context, primary, directory);
     else {
       await runCreateCommand(context, address, directory);
-      position = readBackupInfo(directory).gtid;
+      const info = readBackupInfo(directory);
+      const others = (await new Addresses(context).others()).map((each) => new Sql(context, each));
+      await requireKnownSource(others, info);
+      position = info.gtid;
     }
   } finally {
     // Kill any processes left behind by the command, because they could still write to the directory.

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type Db, MongoClient, type MongoClientOptions } from 'mongodb';
+import { isHostProcess } from '../../shared/processes/host-process.ts';
 import { type Context, NO_KEYFILE } from './parameters.ts';
 
 /** The server is not listening or did not respond in time. Any other error shows that it is alive. */
@@ -16,26 +17,74 @@ export class NoResponseError extends Error {
   }
 }
 
+/** Returns true if an error is no answer of the server, which closes connections while it starts. */
+export function isSilence(error: unknown): boolean {
+  return (
+    error instanceof NoResponseError || (error instanceof Error && /ECONNRESET|closed/.test(error.message))
+  );
+}
+
+/** The server logs several lines for each login, so the long-lived process keeps its connections this long. */
+const REUSE_MS = 10 * 60_000;
+const kept = new Map<
+  string,
+  { readonly client: MongoClient; readonly key: string; readonly sinceMs: number }
+>();
+
 /** Runs commands on the local server's `admin` database. @throws NoResponseError, or the driver's error */
 export async function withServer<T>(
   context: Context,
   timeoutMs: number,
   use: (admin: Db) => Promise<T>,
 ): Promise<T> {
-  const client = new MongoClient(`mongodb://127.0.0.1:${context.parameters.port}`, clientOptions(context));
+  const url = `mongodb://127.0.0.1:${context.parameters.port}`;
+  const options = clientOptions(context);
+  const key = JSON.stringify(options);
+  const endMs = performance.now() + timeoutMs;
+  const last = kept.get(url);
+  kept.delete(url);
+  if (last?.key === key && performance.now() - last.sinceMs < REUSE_MS) {
+    try {
+      const result = await request(last.client, timeoutMs, use);
+      kept.set(url, last);
+      return result;
+    } catch {
+      // The server may have been restarted, so only a new connection shows its state.
+    }
+  }
+  if (last) close(last.client);
+  const client = new MongoClient(url, options);
+  try {
+    const result = await request(client, Math.max(1, endMs - performance.now()), use);
+    if (isHostProcess()) kept.set(url, { client, key, sinceMs: performance.now() });
+    return result;
+  } finally {
+    if (kept.get(url)?.client !== client) close(client);
+  }
+}
+
+async function request<T>(
+  client: MongoClient,
+  timeoutMs: number,
+  use: (admin: Db) => Promise<T>,
+): Promise<T> {
   const { promise: failure, reject } = Promise.withResolvers<never>();
   const timer = setTimeout(() => reject(new NoResponseError(timeoutMs)), timeoutMs);
   // Fail at once. The driver would keep retrying, and make a refused connection look like a hung server.
-  client.on('serverHeartbeatFailed', ({ failure: error }) =>
-    reject(/ECONNREFUSED/.test(error.message) ? new NoResponseError() : error),
-  );
+  const fail = ({ failure: error }: { failure: Error }) =>
+    reject(/ECONNREFUSED/.test(error.message) ? new NoResponseError() : error);
+  client.on('serverHeartbeatFailed', fail);
   try {
     return await Promise.race([failure, client.connect().then(() => use(client.db('admin')))]);
   } finally {
     clearTimeout(timer);
-    // Do not await the close, because it talks to the server, which may be hung.
-    void client.close().catch(() => undefined);
+    client.off('serverHeartbeatFailed', fail);
   }
+}
+
+/** Does not await the close, because it talks to the server, which may be hung. */
+function close(client: MongoClient): void {
+  void client.close().catch(() => undefined);
 }
 
 function clientOptions({ parameters }: Context): MongoClientOptions {

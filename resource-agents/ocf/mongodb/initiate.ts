@@ -1,4 +1,5 @@
 import type { CopyReport } from '@holdfast/model';
+import { leaveHostProcess } from '../../shared/processes/host-process.ts';
 import { withServer } from './connection.ts';
 import { INITIATED, InitiationRecord } from './initiation-record.ts';
 import { UNINITIATED } from './member-report.ts';
@@ -30,6 +31,7 @@ export async function initiateIfSafe(context: Context, reports: readonly CopyRep
   if (obstacle !== undefined) return `the replica set is not initiated: ${obstacle}`;
   // A probe also runs in maintenance mode, and must change nothing.
   if (context.isProbe) return 'the replica set is not initiated';
+  leaveHostProcess();
   const isInitiator = value === undefined ? await record.create(record.ownClaim) : value === record.ownClaim;
   if (!isInitiator)
     return `another node is initiating the replica set (see the cluster option ${record.name})`;

@@ -31,6 +31,11 @@ export class InitiationRecord {
     return (await this.#run('crm_attribute', [...place, '--query', '--quiet'], NOT_FOUND))?.trim();
   }
 
+  /** Returns true if the set is known to exist. @throws AgentError */
+  async isInitiated(): Promise<boolean> {
+    return (await this.read()) === INITIATED;
+  }
+
   /** Creates the record atomically, which needs quorum. Returns false if it exists. @throws AgentError */
   async create(value: string): Promise<boolean> {
     const set = `<cluster_property_set id="${this.name}">${this.#pair(value)}</cluster_property_set>`;

@@ -1,5 +1,6 @@
-import type { CopyReport, ReplicaRole, SetMember } from '@holdfast/model';
+import { type CopyReport, obstacleText, type ReplicaRole, type SetMember } from '@holdfast/model';
 import { type Db, MongoServerError, type ObjectId, type Timestamp } from 'mongodb';
+import { versionNotes } from '../../shared/database/tested-versions.ts';
 import type { Context } from './parameters.ts';
 
 /** A report before it is published. */
@@ -37,6 +38,7 @@ interface SetStatus {
 }
 
 interface SetConfig {
+  readonly writeConcernMajorityJournalDefault?: boolean;
   readonly settings: { readonly replicaSetId?: ObjectId };
   readonly members: readonly {
     readonly host: string;
@@ -96,7 +98,9 @@ export async function readMember(
   const lagMs = lagOf(own, status);
   const delayMs = 1000 * (config.members.find(({ host }) => host === own.name)?.secondaryDelaySecs ?? 0);
   const upstream = own.syncSourceHost && (nodeOf(own.syncSourceHost) ?? own.syncSourceHost);
-  const warning = warningOf(own, state, (lagMs ?? 0) - delayMs);
+  const warning = (await lockWarning(admin, own)) ?? warningOf(own, state, (lagMs ?? 0) - delayMs);
+  const warnings = own.state === PRIMARY ? await findWeakDefaults(admin, config) : [];
+  const notes = versionNotes('MongoDB', (await admin.command({ buildInfo: 1 })).version);
   const id = String(config.settings.replicaSetId);
   return {
     role: HEALTHY[own.state] ?? (own.state === INITIAL_SYNC ? 'building' : 'replica'),
@@ -106,6 +110,8 @@ export async function readMember(
     ...(upstream ? { upstream } : {}),
     ...(lagMs === undefined ? {} : { lagMs }),
     ...(warning === undefined ? {} : { trouble: warning }),
+    warnings,
+    notes,
     replicaSet: {
       name: context.parameters.replica_set,
       state,
@@ -115,6 +121,26 @@ export async function readMember(
       members,
     },
   };
+}
+
+/** The lock may belong to a backup that is still running, so the agent leaves it alone. */
+async function lockWarning(admin: Db, own: MemberStatus): Promise<string | undefined> {
+  // The filter matches no operation.
+  if (!(await admin.command({ currentOp: 1, opid: -1 })).fsyncLock) return undefined;
+  const reason = 'db.fsyncLock() has locked the server: run db.fsyncUnlock() once the backup has ended';
+  return own.state === PRIMARY ? obstacleText({ prevents: 'commits', reason }) : reason;
+}
+
+/** Names the settings of the replica set with which a failover can lose writes that clients take to be safe. */
+async function findWeakDefaults(admin: Db, config: SetConfig): Promise<string[]> {
+  const { defaultWriteConcern: concern } = await admin.command({ getDefaultRWConcern: 1, inMemory: true });
+  const hasReplicas = config.members.length > 1;
+  return [
+    ...(hasReplicas && concern?.w <= 1 ? [`the default write concern is w: ${concern.w}`] : []),
+    ...(config.writeConcernMajorityJournalDefault === false
+      ? ['writeConcernMajorityJournalDefault is false']
+      : []),
+  ].map((each) => `acknowledged writes can be lost, because ${each}`);
 }
 
 /** Reports the role `empty` only if the server certainly has no collections, since joining a set drops them. */

@@ -14,6 +14,7 @@ export const mongodb = defineAgent({
     'primary, so the clone is not promotable. The agent never changes the members of an existing set.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/mongodb-${OCF_RESOURCE_INSTANCE}.pid',
+  hosted: true,
   times: {
     start: { timeoutMs: 600_000 },
     stop: { timeoutMs: 120_000 },
@@ -32,6 +33,9 @@ export const mongodb = defineAgent({
     await validateConfigFile(context);
     await startServer(context);
   },
+
+  // The monitors restart with the new parameters.
+  reload: async () => undefined,
 
   async stop(context) {
     // Withdraw the report first, so that the member does not count as a vote while it shuts down.

@@ -1,10 +1,12 @@
-import { AgentError, type AgentState, ReplicationBoard, SupervisedProcess } from '@holdfast/agent-sdk';
-import type { CopyReport } from '@holdfast/model';
-import { NoResponseError, withServer } from './connection.ts';
+import { AgentError, type AgentState, ReplicationBoard } from '@holdfast/agent-sdk';
+import { type CopyReport, HOST_DECLINED_CODE } from '@holdfast/model';
+import { isSilence, NoResponseError, withServer } from './connection.ts';
+import { markSynchronized, missingFilesReason } from './data-directory.ts';
 import { initiateIfSafe } from './initiate.ts';
 import { InitiationRecord } from './initiation-record.ts';
 import { type MemberReport, nonMemberReport, readMember, UNINITIATED } from './member-report.ts';
 import type { Context } from './parameters.ts';
+import { deferralOf, endStart, isRecovering, serverPid, startServer } from './server.ts';
 
 /**
  * Checks the server and publishes its report. Only a server that is gone or hung has failed. A restart would not
@@ -12,7 +14,18 @@ import type { Context } from './parameters.ts';
  */
 export async function monitor(context: Context): Promise<AgentState> {
   const board = new ReplicationBoard(context);
-  if (new SupervisedProcess(context).find() === undefined) {
+  const isDeferred = () => deferralOf(context) !== undefined && serverPid(context) === undefined;
+  if (isDeferred() && context.operation === 'monitor' && !context.isProbe) await startServer(context);
+  if (isDeferred()) {
+    const report = nonMemberReport(
+      context,
+      'not started',
+      `the server was not started: ${deferralOf(context)}`,
+    );
+    await withCluster(context, () => board.report(report));
+    return 'running';
+  }
+  if (serverPid(context) === undefined) {
     if (context.operation !== 'start') await withCluster(context, () => board.withdraw());
     return 'stopped';
   }
@@ -25,16 +38,25 @@ export async function monitor(context: Context): Promise<AgentState> {
     );
   } catch (error) {
     const { message } = error as Error;
-    report = nonMemberReport(context, 'unknown', `the agent cannot query mongod: ${message}`);
+    const isStarting = isRecovering(context) && isSilence(error);
+    if (!isStarting) endStart(context);
+    report = isStarting
+      ? nonMemberReport(context, 'starting', 'the server is still starting, as after a crash')
+      : nonMemberReport(context, 'unknown', `the agent cannot query mongod: ${message}`);
     await withCluster(context, () => board.report(report));
-    if (error instanceof NoResponseError) throw new AgentError(`mongod is running, but ${message}`);
+    if (error instanceof NoResponseError && !isStarting)
+      throw new AgentError(`mongod is running, but ${message}`);
     return 'running';
   }
-  if (report.replicaSet?.state === UNINITIATED)
+  endStart(context);
+  const missing = missingFilesReason(context);
+  if (missing !== undefined) report = { ...report, incomplete: true, trouble: missing };
+  else if (report.replicaSet?.state === UNINITIATED)
     report = { ...report, trouble: await initiationOutcome(context, report, reports) };
   await withCluster(context, () => board.report(report));
-  if (report.replicaSet?.state !== UNINITIATED && !context.isProbe)
-    await withCluster(context, () => new InitiationRecord(context).markInitiated());
+  if (report.replicaSet?.state === UNINITIATED || context.isProbe) return 'running';
+  if (['primary', 'secondary', 'arbiter'].includes(report.replicaSet?.state ?? '')) markSynchronized(context);
+  await withCluster(context, () => new InitiationRecord(context).markInitiated());
   return 'running';
 }
 
@@ -73,6 +95,7 @@ async function initiationOutcome(
   try {
     return await initiateIfSafe(context, current);
   } catch (error) {
+    if (error instanceof AgentError && error.exitCode === HOST_DECLINED_CODE) throw error;
     return `the replica set could not be initiated: ${(error as Error).message}`;
   }
 }

@@ -25,6 +25,7 @@ export const PARAMETERS = {
   domain: parameter.string({
     text: 'DNS domain of the members',
     longText: 'A new replica set names its members NODE.DOMAIN. Default: the node names alone.',
+    reloadable: true,
   }),
   tls_certificate: parameter.string({
     text: 'PEM file with the server’s certificate and key',

@@ -1,8 +1,12 @@
-import { chownSync, existsSync, mkdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { AgentError, identityOfUser, SupervisedProcess } from '@holdfast/agent-sdk';
-import { NoResponseError, withServer } from './connection.ts';
+import { AgentError, identityOfUser, ReplicationBoard, SupervisedProcess } from '@holdfast/agent-sdk';
+import { stopForeignServer } from '../../shared/database/foreign-server.ts';
+import { leaveHostProcess } from '../../shared/processes/host-process.ts';
+import { readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
+import { isSilence, NoResponseError, withServer } from './connection.ts';
+import { decideStart, prepareDirectory, type StartDecision } from './data-directory.ts';
 import { type Context, NO_KEYFILE } from './parameters.ts';
 import { mongodPath } from './validate.ts';
 
@@ -10,47 +14,75 @@ import { mongodPath } from './validate.ts';
 const PING_MS = 5000;
 /** Part of the stop timeout that is reserved for SIGKILL. Milliseconds. */
 const KILL_RESERVE_MS = 6000;
-/** Part of the start timeout that is reserved for the first monitor. Milliseconds. */
-const MONITOR_RESERVE_MS = 2000;
+/** Milliseconds that a start waits for the server. The other members of an ordered clone start only afterwards. */
+const START_WAIT_MS = 15_000;
 const LOG_TAIL_BYTES = 64 * 1024;
+const RECOVERING = 'recovering';
 
-/** Starts mongod, and waits until it has recovered its data and accepts the agent. @throws AgentError */
+/** Returns the pid of the server, even if it was started outside the cluster. */
+export function serverPid(context: Context): number | undefined {
+  return new SupervisedProcess(context).find()?.pid ?? lockHolder(context.parameters.dbpath);
+}
+
+/** Returns why the resource runs without a server, if its start is deferred. */
+export function deferralOf(context: Context): string | undefined {
+  const phase = readIfPresent(phaseFile(context));
+  return phase === RECOVERING ? undefined : phase;
+}
+
+/** Returns true from the launch of the server until `endStart`. */
+export function isRecovering(context: Context): boolean {
+  return readIfPresent(phaseFile(context)) === RECOVERING;
+}
+
+/** Records that the server has answered, or that the resource is stopped. */
+export function endStart(context: Context): void {
+  rmSync(phaseFile(context), { force: true });
+}
+
+function phaseFile({ runFolder, instance }: Context): string {
+  return join(runFolder, `mongodb-${instance}.starting`);
+}
+
+/**
+ * Starts mongod if that is safe, and otherwise leaves that to the monitors. A long recovery continues in the background.
+ * @throws AgentError if the server exits
+ */
 export async function startServer(context: Context): Promise<void> {
+  const decision = await decideStart(context, () => new ReplicationBoard(context).reports()).catch(
+    ({ message }: Error): StartDecision => ({ obstacle: `its data cannot be verified: ${message}` }),
+  );
+  if ('obstacle' in decision) return writeRunFile(phaseFile(context), decision.obstacle);
+  leaveHostProcess();
+  writeRunFile(phaseFile(context), RECOVERING);
   const { dbpath, user } = context.parameters;
-  const other = lockHolder(dbpath);
-  if (other !== undefined)
-    throw new AgentError(
-      `${dbpath} is in use by process ${other}, which the cluster did not start: ` +
-        'run "systemctl disable --now mongod"',
-    );
-  const identity = process.getuid?.() === 0 ? await identityOfUser(user) : undefined;
-  if (!existsSync(dbpath)) {
-    mkdirSync(dbpath, { recursive: true, mode: 0o755 });
-    if (identity) chownSync(dbpath, identity.uid, identity.gid);
-  }
+  const identity = process.getuid?.() === 0 ? await identityOfUser(user) : {};
+  prepareDirectory(context, identity, decision.isJoining);
   const logFile = context.parameters.logfile ?? `${dbpath.replace(/\/+$/, '')}.log`;
   const logStart = statSync(logFile, { throwIfNoEntry: false })?.size ?? 0;
   const server = new SupervisedProcess(context);
   const command = { command: mongodPath(context), args: serverArguments(context), cwd: '/' };
   await server.start({ ...command, env: context.environment, logFile, ...identity });
-  let error: Error | undefined;
-  const answered = await context.waitUntil(
+  const hasAnswered = await context.waitUntil(
     async () => {
-      error = await ping(context);
+      const error = await ping(context);
       if (server.find() === undefined)
         throw new AgentError(`mongod exited: ${await lastError(logFile, logStart)}; see ${logFile}`);
-      return !(error instanceof NoResponseError) && !/ECONNRESET|closed/.test(error?.message ?? '');
+      return !isSilence(error);
     },
-    context.remainingMs - PING_MS - MONITOR_RESERVE_MS,
+    Math.min(START_WAIT_MS, context.remainingMs / 3),
   );
-  if (!answered) throw new AgentError(`mongod was not ready within the start timeout: ${error?.message}`);
-  if (error) throw new AgentError(`the agent cannot connect to mongod: ${error.message}; see ${logFile}`);
+  if (hasAnswered) endStart(context);
 }
 
 /** Stops mongod. On SIGTERM a primary waits for a secondary to catch up, and hands over to it. */
 export async function stopServer(context: Context): Promise<void> {
+  endStart(context);
   const server = new SupervisedProcess(context);
-  const error = await ping(context);
+  const foreign = server.find() === undefined ? serverPid(context) : undefined;
+  if (foreign !== undefined)
+    return stopForeignServer(context, foreign, context.remainingMs - KILL_RESERVE_MS);
+  const error = server.find() && (await ping(context));
   // A server that has closed its port may be writing its last checkpoint, so only a timeout means hung.
   const isHung = error instanceof NoResponseError && error.timedOut;
   if (isHung) context.log('warn', `killing mongod: ${error.message}`);

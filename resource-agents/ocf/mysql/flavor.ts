@@ -55,6 +55,7 @@ export const MYSQL: Flavor<MysqlState> = {
     statusTable: 'performance_schema.global_status',
     eventTable:
       '(select event_schema as db, event_name as name, definer, status from information_schema.events) as e',
+    tablespaceTable: 'information_schema.innodb_datafiles',
   },
   seeding,
 

@@ -37,12 +37,16 @@ export function countMissing(
   let missing = 0n;
   for (const [name, intervals] of parse(text)) {
     if (ignored.includes(writerOf(name))) continue;
+    const covering = known.get(name) ?? [];
+    // Both lists are sorted, so each is read once.
+    let at = 0;
     for (const [first, last] of intervals) {
       let next = first;
-      for (const [from, to] of known.get(name) ?? []) {
-        if (from > last || to < next) continue;
+      for (let each = covering[at]; each && each[0] <= last; each = covering[++at]) {
+        const [from, to] = each;
         if (from > next) missing += from - next;
-        next = to + 1n;
+        if (to >= next) next = to + 1n;
+        if (to >= last) break;
       }
       if (next <= last) missing += last - next + 1n;
     }
@@ -64,7 +68,10 @@ function parse(text: string): GtidSet {
     for (const item of items) {
       const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(item) ?? [];
       if (first === undefined || last === undefined) name = `${uuid}.${item}`;
-      else set.set(name, [...(set.get(name) ?? []), [BigInt(first), BigInt(last)]]);
+      else {
+        if (!set.has(name)) set.set(name, []);
+        set.get(name)?.push([BigInt(first), BigInt(last)]);
+      }
     }
   }
   for (const intervals of set.values()) intervals.sort(([one], [other]) => (one < other ? -1 : 1));

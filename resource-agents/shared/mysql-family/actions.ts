@@ -5,8 +5,10 @@ import {
   NotConfiguredError,
   runAgent,
 } from '@holdfast/agent-sdk';
+import { isHostProcess, leaveHostProcess } from '../processes/host-process.ts';
 import { findProgram } from './data-directory.ts';
 import { type Context, type Flavor, withFlavor } from './flavor.ts';
+import { idleState } from './idle-server.ts';
 import { inspect } from './inspect.ts';
 import { Instance } from './instance.ts';
 import type { PARAMETERS } from './parameters.ts';
@@ -38,6 +40,7 @@ export function commonDefinition(
       'A replica is promoted only if it has every commit that was acknowledged to a client. Diverged data is ' +
       'moved aside, never deleted. With notify=true, the replicas follow a new primary without waiting for a monitor.',
     pidFile: `\${HA_RSCTMP}/${flavor.name}-\${OCF_RESOURCE_INSTANCE}.pid`,
+    hosted: true,
     prestarted: true,
     times: {
       start: { timeoutMs: 120_000 },
@@ -62,7 +65,12 @@ export function commonDefinition(
       flavor.rejectForeignData(context);
     }),
 
-    monitor: bound((context) => new Instance(context).monitor()),
+    monitor: bound(async (context) => {
+      const idle = isHostProcess() ? await idleState(context).catch(() => undefined) : undefined;
+      if (idle) return idle;
+      leaveHostProcess();
+      return new Instance(context).monitor();
+    }),
     start: bound((context) => new Instance(context).start()),
     stop: bound((context) => new Instance(context).stop()),
     promote: bound((context) => promote(context, new Instance(context))),

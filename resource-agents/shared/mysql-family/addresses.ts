@@ -36,6 +36,13 @@ export class Addresses {
     return (await this.#all()).get(node);
   }
 
+  /** Returns the addresses of the other nodes. */
+  async others(): Promise<string[]> {
+    return [...(await this.#all())].flatMap(([node, address]) =>
+      node === this.#context.nodeName ? [] : address,
+    );
+  }
+
   /** Returns the node that has published the address. */
   async nodeAt(address: string | undefined): Promise<string | undefined> {
     return [...(await this.#all())].find(([, each]) => each === address)?.[0];

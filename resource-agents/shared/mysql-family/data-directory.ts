@@ -38,10 +38,15 @@ export function markSeeding(context: Context): void {
   writeFileSync(unfinishedMark(context), '');
 }
 
+/** Returns true if the data directory has a database on which a server can start. */
+export function hasDatabase(context: Context): boolean {
+  return existsSync(join(context.parameters.datadir, 'mysql')) && !isUnfinished(context);
+}
+
 /** Initializes an empty database unless one exists. @throws AgentError if the directory has other files */
 export async function makeEmptyDatabase(context: Context): Promise<void> {
   const { datadir, socket } = context.parameters;
-  if (existsSync(join(datadir, 'mysql')) && !isUnfinished(context)) return;
+  if (hasDatabase(context)) return;
   const files = dataEntries(datadir);
   // Do not hide a missing mount by initializing an empty database in its place.
   if (files.length > 0 && !isUnfinished(context))

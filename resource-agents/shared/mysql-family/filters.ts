@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { replication } from '@holdfast/agent-sdk';
 import type { Context } from './flavor.ts';
+import { isReportedMissing } from './missing-files.ts';
 import { startedOptions } from './pending-restart.ts';
 import type { ReplicationState } from './server-state.ts';
 
@@ -46,7 +47,8 @@ export function filterReason(
     upstream || primary
       ? [...new Set([...filters, ...configuredFilters(context, startedOptions(context))])]
       : [];
-  const names = primary?.incomplete ? [`a binary log filter on ${primary.node}`] : own;
+  const names =
+    primary?.incomplete && !isReportedMissing(primary) ? [`a binary log filter on ${primary.node}`] : own;
   if (names.length === 0) return undefined;
   writeFileSync(path, names.join(', '), { flush: true });
   return names.join(', ');
@@ -66,6 +68,11 @@ export function filterFlags(
   const reason = role === 'replica' ? filterReason(context, state) : undefined;
   if (reason !== undefined) {
     const trouble = `${LACKS_CHANGES} ${reason}: remove the setting, then rebuild this replica`;
+    return { incomplete: true, stalled: true, trouble };
+  }
+  if (role === 'replica' && state.upstream?.isHeld) {
+    const trouble =
+      'an administrator has limited what it applies: run STOP REPLICA and START REPLICA to resume';
     return { incomplete: true, stalled: true, trouble };
   }
   if (role === 'replica' && state.upstream?.isDelayed)

@@ -4,8 +4,9 @@ import { isEmpty } from './data-directory.ts';
 import { filterReason, isReportedFiltered } from './filters.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import type { Instance } from './instance.ts';
-import { isVerified } from './lineage.ts';
-import { drainRelayLog, isCatchingUp } from './replication-state.ts';
+import { isVerified, mayUndo } from './lineage.ts';
+import { isReportedMissing } from './missing-files.ts';
+import { drainRelayLog, isCatchingUp, readReplicationState } from './replication-state.ts';
 import type { ReplicationState } from './server-state.ts';
 import { applyRelayLog } from './sessions.ts';
 import { RefusedError, Sql } from './sql.ts';
@@ -31,6 +32,7 @@ export async function collectFinalPositions(
   // Pacemaker, which passes no tolerance, would count a deferred promotion as a failure.
   const limitMs = context.meta('tolerance') === undefined ? Number.POSITIVE_INFINITY : APPLY_MS;
   const endMs = performance.now() + Math.min(limitMs, context.remainingMs - RESERVE_MS);
+  const proofs = new Map(reports.map(({ node, session }) => [node, session]));
   let applied: Promise<ReplicationState> | undefined;
   const ownState = () => {
     applied ??= applyRelayLog(context, sql, endMs - performance.now());
@@ -39,8 +41,15 @@ export async function collectFinalPositions(
   /** A replica need not be awaited if this one has applied everything that it has received. */
   const isCovered = async (state: ReplicationState) =>
     isCatchingUp(state) && context.flavor.includes([(await ownState()).gtid], state.upstream?.received ?? '');
-  const stateOf = async (other: SqlClient) => {
-    const state = await drainRelayLog(other, 0);
+  const stateOf = async (node: string, other: SqlClient) => {
+    // Only its own monitor can take back such transactions, and only until its replication is stopped.
+    const prepare = async (state: ReplicationState) => {
+      if (!mayUndo(context, state)) return state;
+      const renewed = await nextReport(context, board, node, cutAt);
+      if (renewed?.session !== undefined) proofs.set(node, renewed.session);
+      return readReplicationState(other);
+    };
+    const state = await drainRelayLog(other, 0, { prepare });
     return !isCatchingUp(state) || (await isCovered(state))
       ? state
       : drainRelayLog(other, endMs - performance.now());
@@ -54,7 +63,7 @@ export async function collectFinalPositions(
     try {
       // Do not fall back to the replica's last report, because the replica may have received more since.
       if (!isOwn && address === undefined) throw new AgentError('the node has not published its address');
-      const state = await (isOwn ? ownState() : stateOf(new Sql(context, address)));
+      const state = await (isOwn ? ownState() : stateOf(node, new Sql(context, address)));
       if (state.unapplied > 0n && !(await isCovered(state))) {
         // A replica that its own monitor has given up, as for a full disk, may never finish.
         if (isCatchingUp(state) && !report.stalled) return { node, role, atMs: report.atMs, applying: true };
@@ -63,9 +72,9 @@ export async function collectFinalPositions(
       const isFiltered = isOwn
         ? filterReason(context, state) !== undefined
         : isReportedFiltered(report) || (state.upstream !== undefined && state.filters.length > 0);
-      if (isFiltered) return { node, role, atMs: report.atMs, stalled: true };
+      if (isFiltered || isReportedMissing(report)) return { node, role, atMs: report.atMs, stalled: true };
       states.set(node, state);
-      const isComplete = isOwn ? hasProof(context, state) : isProofValid(report.session, state);
+      const isComplete = isOwn ? hasProof(context, state) : isProofValid(proofs.get(node), state);
       const { position } = state;
       return {
         node,
@@ -73,6 +82,7 @@ export async function collectFinalPositions(
         position,
         atMs: Date.now(),
         cutAt,
+        ...(report.neverPromoted && !isOwn ? { neverPromoted: true } : {}),
         ...(isComplete ? {} : { incomplete: true }),
         ...(isVerified(state, record, report) ? { verified: true } : {}),
       };

@@ -117,6 +117,8 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
     pair: ServerPair<State>,
     gtids: readonly string[],
   ): Promise<ServerPair<State> | undefined>;
+  /** Does the same without a primary, if the server can take such transactions back. Returns false if there are others. */
+  undoEmpty?(context: Context, own: State, gtids: readonly string[]): Promise<boolean>;
   /**
    * Returns how many of a node's transactions were left behind by a promotion that is recorded as lossless.
    * @param local the GTIDs that the server is known to have written as a replica
@@ -160,6 +162,8 @@ interface Statements {
   readonly statusTable: string;
   /** A table of the scheduled events, with the columns `db`, `name`, `definer` and `status`. */
   readonly eventTable: string;
+  /** A table of InnoDB's files, with the column `path`. */
+  readonly tablespaceTable: string;
 }
 
 /** How an empty replica gets its data. */

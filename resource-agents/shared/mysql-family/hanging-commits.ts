@@ -23,7 +23,8 @@ const CAUSES = [
     reason: 'a session holds a global lock: end the backup or the FLUSH TABLES WITH READ LOCK',
   },
   {
-    state: /^(waiting for handler commit|query end|commit|writing to binlog)$/i,
+    // MySQL's state `query end` proves nothing, because a rollback has it too.
+    state: /^(waiting for handler commit|commit|writing to binlog)$/i,
     isLocal: true,
     reason: 'the server cannot write its logs: check the storage',
   },

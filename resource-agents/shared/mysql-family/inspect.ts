@@ -8,6 +8,7 @@ import { dataEntries } from '../database/set-aside.ts';
 import { isEmpty } from './data-directory.ts';
 import { configuredFilters } from './filters.ts';
 import type { Context } from './flavor.ts';
+import { missingFilesReason } from './missing-files.ts';
 import { hostFacts, serverFacts, serverNotes } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
 import { optionValue, readVerbatimOptions, serverOn } from './server.ts';
@@ -32,6 +33,8 @@ export async function inspect(context: Context): Promise<Report> {
   if (dataEntries(datadir).length === 0 || isEmpty(context)) return describe({ role: 'empty' });
   if (!existsSync(join(datadir, 'mysql')))
     return describe({ trouble: `${datadir} is not empty but contains no database` });
+  const missing = missingFilesReason(context, options);
+  if (missing !== undefined) return describe({ trouble: missing });
   if (serverOn(datadir) === undefined) return describe(context.flavor.inspectStopped(context, options));
   const state = await readReplicationState(new Sql(context)).catch((error: Error) => error);
   if (state instanceof Error) return describe({ trouble: `its position is unknown: ${state.message}` });

@@ -2,23 +2,38 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError, type AgentState, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
+import { neverPromotedOf, refreshNeverPromoted } from '../database/never-promoted.ts';
 import { obstaclesTo } from '../database/rehearsal.ts';
-import { finishSetAside } from '../database/set-aside.ts';
+import { dataEntries, finishSetAside } from '../database/set-aside.ts';
 import { toleranceMs } from '../database/slow-servers.ts';
 import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { consumeSavedProof, hasProof, saveProofForRestart } from './completeness.ts';
-import { isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
-import { clearDeferredStart, deferStart, hasDeferralExpired, isStartDeferred } from './deferred-start.ts';
+import { hasDatabase, isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
+import {
+  clearDeferredStart,
+  deferralOf,
+  deferStart,
+  hasDeferralExpired,
+  isStartDeferred,
+} from './deferred-start.ts';
 import { ensureReplicating } from './ensure-replicating.ts';
 import { filterReason } from './filters.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import { findHangingCommits } from './hanging-commits.ts';
 import { checkBeforeStart } from './inspect.ts';
 import { rememberWritable, wasWritable } from './last-role.ts';
-import { compareWithPrimary, isVerified, readRecordFor, refusalToFollow, wasGivenUp } from './lineage.ts';
+import {
+  compareWithPrimary,
+  isAnotherDatabase,
+  isVerified,
+  readRecordFor,
+  refusalToFollow,
+  wasGivenUp,
+} from './lineage.ts';
 import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
+import { missingFilesReason } from './missing-files.ts';
 import { findOutsideReplicas, outsideReplicaReason } from './outside-replicas.ts';
 import { canRebuild, discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
 import { drainRelayLog, hasLostPosition, isDraining, readReplicationState } from './replication-state.ts';
@@ -33,14 +48,18 @@ import {
   killIfHung,
   markRecovered,
   recoveringForMs,
+  refuseForeignServer,
+  serverOn,
   serverProcess,
   startServer,
+  stopForeign,
   stopServer,
 } from './server.ts';
 import { describeServer } from './server-report.ts';
 import type { ReplicationState } from './server-state.ts';
-import { applyRelayLog } from './sessions.ts';
-import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
+import { applyRelayLog, clientSessions } from './sessions.ts';
+import { AnsweredError, RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
+import { findStartObstacle } from './start-obstacle.ts';
 import { volumesOf } from './volumes.ts';
 
 /** Delay of the promotion score's removal at a stop, so that the transition it triggers does not delay a promotion. */
@@ -61,6 +80,15 @@ const REFUSAL = 'cannot promote any replica: ';
 /** A failure that only a restart of the resource can fix, such as data that has diverged from the primary. */
 class NeedsRestartError extends AgentError {}
 
+function warningOf(error: unknown): string {
+  if (error instanceof TooManyConnectionsError)
+    return 'too many connections: the connection reserved for administrators is also in use';
+  if (error instanceof RefusedError) return 'the server denies access to admin_user: check admin_password';
+  return error instanceof AnsweredError
+    ? `the agent cannot read the state of the server: ${error.message}`
+    : 'the server is not responding';
+}
+
 /** The database instance on this node: its server process and its role in replication. */
 export class Instance {
   readonly #context: Context;
@@ -79,11 +107,18 @@ export class Instance {
   async monitor(): Promise<AgentState> {
     const context = this.#context;
     const isRecurring = context.operation === 'monitor' && !context.isProbe;
+    const isStopping = context.operation === 'demote' || context.operation === 'stop';
+    if (await this.#hasForeignServer()) {
+      if (isStopping) await stopForeign(context);
+      else {
+        await this.#bestEffort(() => this.#reportStopped());
+        refuseForeignServer(context);
+      }
+    }
     if (isStartDeferred(context)) {
       if (isRecurring) await this.#resumeDeferredStart();
       return 'running';
     }
-    const isStopping = context.operation === 'demote' || context.operation === 'stop';
     const mayHang = isStopping && !isRecovering(context) && serverProcess(context).find() !== undefined;
     if (mayHang && (await killIfHung(context)) && context.operation === 'stop') await this.#withdraw();
     const awaitsRestart = async () => isRecurring && context.flavor.seeding.resumeAfterExit?.(context);
@@ -99,8 +134,10 @@ export class Instance {
     if (isRecovering(context)) {
       // Report `running` during crash recovery, so that others can be promoted. If recovery fails, the server exits.
       if (!isRecurring) return 'running';
-      if (!(await isServing(context))) {
-        await this.#reportRecovering(recoveringForMs(context) < RECOVERY_MS);
+      const serves = await isServing(context).catch((error: Error) => error);
+      if (serves !== true) {
+        if (serves) await this.#bestEffort(() => this.#reportDown(warningOf(serves)));
+        else await this.#reportRecovering(recoveringForMs(context) < RECOVERY_MS);
         return 'running';
       }
       markRecovered(context);
@@ -112,12 +149,8 @@ export class Instance {
       state = await (isStopping ? readReplicationState(this.sql) : this.#readDespiteStall());
     } catch (error) {
       if (await awaitsRestart()) return 'running';
-      const isAlive = error instanceof RefusedError;
-      const refusal =
-        error instanceof TooManyConnectionsError
-          ? 'too many connections: the connection reserved for administrators is also in use'
-          : 'the server denies access to admin_user: check admin_password';
-      const warning = isAlive ? refusal : 'the server is not responding';
+      const isAlive = error instanceof AnsweredError && dataEntries(context.parameters.datadir).length > 0;
+      const warning = warningOf(error);
       // Report even if the monitor fails, or the stale report would count until the stop, which may take long.
       if (isRecurring) await this.#bestEffort(() => this.#reportNoConnection(warning, isAlive));
       // A refusal is not a failure: the next primary would have the same clients, limit and password.
@@ -130,6 +163,17 @@ export class Instance {
         state.isWritable ? this.#reconcilePrimary(state) : this.#reconcileReplica(state),
       );
     return state.isWritable ? 'promoted' : 'running';
+  }
+
+  /**
+   * Whether a server that was started by hand uses the cluster's data. It lacks the options that keep it from writing and
+   * protect its commits, so it counts as failed. Until the first promotion, it is left alone as a server to be adopted.
+   */
+  async #hasForeignServer(): Promise<boolean> {
+    const context = this.#context;
+    if (serverProcess(context).find() !== undefined || serverOn(context.parameters.datadir) === undefined)
+      return false;
+    return serverProcess(context).strays().length === 0 && (await this.board.readRecord()) !== undefined;
   }
 
   /** Reads the server's state. A server that stands still for no longer than the tolerance has not failed. */
@@ -155,7 +199,7 @@ export class Instance {
     const last = (await this.board.reports()).find(({ node }) => node === this.#context.nodeName);
     if (!wasWritable(this.#context) || (!isAlive && (await this.#canReplicaTakeOver())))
       await this.board.setPromotionScore(undefined);
-    if (!last) return;
+    if (!last) return this.board.report({ role: 'stopped', atMs: Date.now(), trouble: warning });
     const { cutAt: _cut, lagMs: _ms, lagBytes: _bytes, applying: _applying, ...known } = last;
     const unfit = last.role === 'replica' ? ({ incomplete: true, stalled: true } as const) : {};
     await this.board.report({ ...known, ...unfit, trouble: warning });
@@ -167,22 +211,19 @@ export class Instance {
     await checkBeforeStart(this.#context, this.board);
     if (await this.board.takeReinitRequest(() => this.#canRebuild()))
       await discardData(this.#context, this.board);
-    if (!hasSpaceToStart(this.#context))
-      this.#context.log('warn', 'the start is deferred until there is enough disk space');
-    else if (await this.#canReplicaTakeOver())
-      this.#context.log('info', 'the start is deferred so that a replica with all commits can be promoted');
-    else return this.#bringUp();
+    if (!(await this.#canReplicaTakeOver())) return this.#bringUp();
+    this.#context.log('info', 'the start is deferred so that a replica with all commits can be promoted');
     deferStart(this.#context);
   }
 
   async #canRebuild(): Promise<boolean> {
     const source = await this.#primaryAddress();
-    return source !== undefined && canRebuild(this.#context, this.board, source);
+    return source !== undefined && canRebuild(this.#context, this.board, source, 'requested');
   }
 
   /** Applies a new password. A failure would restart the server, so the monitors retry and report it instead. */
   async reload(): Promise<void> {
-    if (isEmpty(this.#context)) return;
+    if (isEmpty(this.#context) || isStartDeferred(this.#context)) return;
     await this.#bestEffort(async () =>
       updateUser(this.#context, this.sql, (await readReplicationState(this.sql)).isWritable),
     );
@@ -193,24 +234,34 @@ export class Instance {
     const context = this.#context;
     if (context.meta('notify_type') !== 'post' || context.meta('notify_operation') !== 'promote') return;
     if (isStartDeferred(context) || isRecovering(context) || isEmpty(context) || wasWritable(context)) return;
+    if (serverProcess(context).find() === undefined) return;
     await this.#bestEffort(async () => {
       const state = await readReplicationState(this.sql);
       if (!state.isWritable) await this.#reconcileReplica(state);
     });
   }
 
+  /** Starts the server, or leaves that to the monitors while something is in the way. */
   async #bringUp(): Promise<void> {
     const context = this.#context;
+    const hasPrimary = (await this.#primaryAddress()) !== undefined;
+    const obstacle = await findStartObstacle(context, this.board, { hasPrimary });
+    if (obstacle !== undefined) {
+      if (obstacle !== deferralOf(context)) context.log('warn', `the start is deferred: ${obstacle}`);
+      deferStart(context, obstacle);
+      return this.#bestEffort(() => this.#reportDown(`the server was not started: ${obstacle}`));
+    }
+    clearDeferredStart(context);
     await makeEmptyDatabase(context);
     // Unless the primary has every acknowledged commit, this recovery could roll back the only copy of one.
     const mayRollBack =
       context.parameters.synchronous !== 'off' &&
-      (await this.#primaryAddress()) !== undefined &&
+      hasPrimary &&
       !wasGivenUp(context.nodeName ?? '', await this.board.readRecord());
     await this.#reportRecovering(true);
     if (await startServer(context, mayRollBack ? context.flavor.rollbackOptions : [])) await this.#join();
     else {
-      context.log('warn', 'the server is still in crash recovery: another instance may be promoted');
+      context.log('warn', 'the server is not ready yet: another instance may be promoted');
       await this.board.setPromotionScore(undefined);
     }
   }
@@ -229,17 +280,20 @@ export class Instance {
 
   /** Completes a deferred start, once a new primary exists or the wait for one has timed out. */
   async #resumeDeferredStart(): Promise<void> {
-    if (!hasSpaceToStart(this.#context)) return this.#bestEffort(() => this.#reportNoSpace());
-    if ((await this.#primaryAddress()) === undefined && !hasDeferralExpired(this.#context)) return;
-    clearDeferredStart(this.#context);
-    await this.#bringUp();
+    const context = this.#context;
+    const givesWay = deferralOf(context) === undefined && !hasDeferralExpired(context);
+    try {
+      if (!givesWay || (await this.#primaryAddress()) !== undefined) await this.#bringUp();
+    } catch (error) {
+      // Nothing has been started, and an unavailable cluster is not a database failure.
+      if (!isStartDeferred(context) || !(error instanceof AgentError)) throw error;
+      context.log('warn', error.message);
+    }
   }
 
   /** Completes a deferred start of a former primary that the cluster has decided to promote again. */
   async startIfDeferred(): Promise<void> {
-    if (!isStartDeferred(this.#context)) return;
-    clearDeferredStart(this.#context);
-    await this.#bringUp();
+    if (isStartDeferred(this.#context)) await this.#bringUp();
   }
 
   async stop(): Promise<void> {
@@ -310,7 +364,12 @@ export class Instance {
     const reports = await this.board.reports();
     const hang = await findHangingCommits(this.#context, this.sql, state.gtid);
     const outsiders = await findOutsideReplicas(this.#context, this.sql, state, reports);
+    const { clients } = await this.sql.query(
+      `select count(*) as clients from information_schema.processlist where ${clientSessions(this.#context)}`,
+    );
     await this.#report(state, 'primary', {
+      switchoverCosts:
+        clients === '0' ? [] : [`the switchover ends ${clients} client session${clients === '1' ? '' : 's'}`],
       obstacles: [
         ...obstaclesTo('commits', hang?.reason),
         ...obstaclesTo('failover', outsideReplicaReason(outsiders)),
@@ -350,6 +409,7 @@ export class Instance {
     const context = this.#context;
     keepIfWritten(context, state.gtid);
     const primary = await this.#primaryReport();
+    if (primary && context.operation !== 'notify') await refreshNeverPromoted(context);
     const source = primary && (await this.addresses.of(primary.node));
     const term = isEmpty(context) ? (await this.board.readRecord())?.term : undefined;
     const isOutdated = source !== undefined && term !== undefined && !isSeededInTerm(context, term);
@@ -363,6 +423,11 @@ export class Instance {
       await this.#reportBuilding();
       if (await continueSeeding(context, { address: source, term }))
         await this.#follow(await readReplicationState(this.sql), source, primary);
+    } else if (state.upstream?.isHeld) {
+      // Commits must not depend on a replica that will not apply them.
+      const leaves = state.acknowledges && !state.upstream.isApplying;
+      await this.#report(leaves ? await drainRelayLog(this.sql, 0) : state, 'replica');
+      await this.board.setPromotionScore(undefined);
     } else if (isDraining(state) && state.upstream?.address !== source) {
       // A change of the source would wait for the statement that is being applied, and block all queries of the state.
       const now = await applyRelayLog(
@@ -376,22 +441,21 @@ export class Instance {
 
   async #follow(before: ReplicationState, source: string, primary?: replication.CopyReport): Promise<void> {
     const context = this.#context;
-    const comparison = context.flavor.mayBeErrant(before, source, primary?.position)
-      ? await compareWithPrimary(context, before, source)
-      : { own: before };
+    const isSuspect =
+      isAnotherDatabase(before, primary?.position) ||
+      context.flavor.mayBeErrant(before, source, primary?.position);
+    const comparison = isSuspect ? await compareWithPrimary(context, before, source) : { own: before };
     const state = comparison?.own ?? before;
     const { upstream } = state;
     const record = await this.board.readRecord();
     const refusal = refusalToFollow(context, comparison, record);
     if (refusal) {
-      await this.#report(await drainRelayLog(this.sql, 0), 'replica', {
-        incomplete: true,
-        stalled: true,
-        ...refusal,
-      });
+      const drained = await drainRelayLog(this.sql, 0);
+      const report = () => this.#report(drained, 'replica', { incomplete: true, stalled: true, ...refusal });
+      await report();
       await this.board.setPromotionScore(undefined);
-      if (context.operation !== 'monitor' || (await needsRebuild(context, this.board, source)) !== 'yes')
-        return;
+      if (context.operation !== 'monitor') return;
+      if ((await needsRebuild(context, this.board, source)) !== 'yes') return report();
       throw new NeedsRestartError(`rebuilding the replica: ${refusal.trouble}`);
     }
     const isFiltered = filterReason(context, state, primary) !== undefined;
@@ -401,7 +465,8 @@ export class Instance {
       await this.#report(state, 'replica', { trouble: warning });
       await this.board.setPromotionScore(undefined);
       const reports = await this.board.reports();
-      if (!(await retryOrGiveUp(context, this.sql, { state, source, term: record?.term, reports }))) return;
+      if (!(await retryOrGiveUp(context, this.sql, { state, source, term: record?.term, reports })))
+        return this.#report(state, 'replica', { trouble: warning });
       await this.#reportBuilding();
       writeFileSync(rebuildMarker(context), upstream.problem);
       throw new NeedsRestartError(
@@ -409,7 +474,8 @@ export class Instance {
       );
     }
     const isAsync = context.parameters.synchronous === 'off';
-    const isFit = !upstream?.isDelayed && (!isFiltered || context.parameters.synchronous === 'strict');
+    const isSuccessor = !isFiltered && !neverPromotedOf(context).neverPromoted;
+    const isFit = !upstream?.isDelayed && (isSuccessor || context.parameters.synchronous === 'strict');
     const now = await ensureReplicating(context, this.sql, {
       state,
       source,
@@ -470,9 +536,11 @@ export class Instance {
     // A stale score is harmless, because a promotion queries all other replicas again. Only that shows whether one
     // that is still applying has received anything more, so it is tried once.
     const isWorthTrying = state !== undefined && last?.cutAt !== cutAt;
-    if (
-      chosen.kind === 'chosen' ? chosen.node === context.nodeName : chosen.why === 'applying' && isWorthTrying
-    )
+    // If the replica with the most data must not be promoted, another fetches that data.
+    const isSuccessor = ({ node, followers }: { node: string; followers: readonly string[] }) =>
+      (reports.some((each) => each.node === node && each.neverPromoted) ? followers[0] : node) ===
+      context.nodeName;
+    if (chosen.kind === 'chosen' ? isSuccessor(chosen) : chosen.why === 'applying' && isWorthTrying)
       await board.setPromotionScore(this.#score());
     const isFinal = reports.every((each) => each.role !== 'replica' || each.cutAt === cutAt || each.stalled);
     const trouble = chosen.kind === 'refused' && isFinal ? REFUSAL + refusalText(chosen, record) : undefined;
@@ -494,10 +562,17 @@ export class Instance {
     await this.#bestEffort(() => this.board.report({ role: 'stopped', atMs: Date.now(), ...flags }));
   }
 
-  async #reportNoSpace(): Promise<void> {
-    const warning = `the server was not started: ${diskFullReason(...volumesOf(this.#context))}`;
+  /** Reports an instance without a usable server. The last primary need not wait for one that has no data to show. */
+  async #reportDown(trouble: string): Promise<void> {
     await this.board.setPromotionScore(undefined);
-    await this.board.report({ role: 'stopped', atMs: Date.now(), trouble: warning });
+    const record =
+      hasDatabase(this.#context) || (await this.#primaryAddress())
+        ? undefined
+        : await this.board.readRecord();
+    const state = record
+      ? ({ role: 'empty', cutAt: record.revision } as const)
+      : ({ role: 'stopped' } as const);
+    await this.board.report({ ...state, atMs: Date.now(), trouble });
   }
 
   async #reportBuilding(): Promise<void> {
@@ -511,7 +586,7 @@ export class Instance {
 
   /** Returns this replica's score. A primary with a full disk hands over only to one with ample space. */
   #score(): number | undefined {
-    if (!this.#hasDiskSpace()) return undefined;
+    if (!this.#hasDiskSpace() || missingFilesReason(this.#context) !== undefined) return undefined;
     return hasAmpleSpace(...volumesOf(this.#context)) ? SCORE.replica : SCORE.tight;
   }
 

@@ -1,5 +1,7 @@
-import type { ReplicationBoard, replication } from '@holdfast/agent-sdk';
-import { type Context, readRunFile, type ServerPair, writeRunFile } from './flavor.ts';
+import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { ANOTHER_DATABASE } from '../database/known-damage.ts';
+import { hasProof, recordProof } from './completeness.ts';
+import { type Context, readRunFile, type ServerPair, type SqlClient, writeRunFile } from './flavor.ts';
 import { readLocalTransactions } from './local-transactions.ts';
 import { readReplicationState } from './replication-state.ts';
 import type { ReplicationState } from './server-state.ts';
@@ -44,6 +46,31 @@ export async function readRecordFor(
   return board.readRecord();
 }
 
+/** Returns true if data shares no history with the primary's. MariaDB's streams have the same names in all databases. */
+export function isAnotherDatabase(own: ReplicationState, primary: replication.DataPosition = {}): boolean {
+  return own.isOriginal || !replication.sharesHistory(own.position, primary);
+}
+
+/** Returns true if a replica ends with transactions of its own, which `undoEmptyTransactions` may take back. */
+export function mayUndo({ flavor }: Context, state: ReplicationState): boolean {
+  return flavor.undoEmpty !== undefined && flavor.mayBeErrant(state, '', undefined);
+}
+
+/** Takes back statements such as FLUSH PRIVILEGES, which would keep the rest of the relay log from being applied. */
+export async function undoEmptyTransactions(
+  context: Context,
+  sql: SqlClient,
+  state: ReplicationState,
+): Promise<ReplicationState> {
+  if (!mayUndo(context, state) || state.upstream?.isHeld) return state;
+  const wasComplete = hasProof(context, state);
+  const empty = (await readLocalTransactions(context)).flatMap(({ gtid, isEmpty }) => (isEmpty ? gtid : []));
+  if (!(await context.flavor.undoEmpty?.(context, state, empty))) return state;
+  const now = await context.flavor.readState(sql, `${context.flavor.statements.startApplying};`);
+  if (wasComplete && now.threads.io === state.threads.io) recordProof(context, now);
+  return now;
+}
+
 /** A replica beside the running primary, with the GTIDs that it is known to have written as a replica. */
 export type Comparison = ServerPair & { readonly local?: readonly string[] };
 
@@ -58,7 +85,12 @@ export async function compareWithPrimary(
 ): Promise<Comparison | undefined> {
   const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
   const pair = primary && { own, primary, source };
-  if (!pair || context.flavor.countErrant(own, pair.primary) === 0n) return pair;
+  if (
+    !pair ||
+    isAnotherDatabase(own, pair.primary.position) ||
+    context.flavor.countErrant(own, pair.primary) === 0n
+  )
+    return pair;
   // A replica that cannot be rebuilt must not read its binary logs in every monitor.
   const [examined, ...known] = (readRunFile(context, '.errant') ?? '').split('\n');
   if (examined === own.gtid) return { ...pair, local: known };
@@ -94,7 +126,7 @@ export function refusalToFollow(
       `save them, then run "holdfast db reinit ${nodeName}"`;
     return { trouble, hasLostCommits: true };
   }
-  if (state.isOriginal) return { trouble: 'its data is not a copy of the primary' };
+  if (live && isAnotherDatabase(state, live.position)) return { trouble: ANOTHER_DATABASE };
   const errant = live ? flavor.countErrant(state, live) : 0n;
   return errant > 0n ? { trouble: `it has ${errant} transactions that the primary lacks` } : undefined;
 }

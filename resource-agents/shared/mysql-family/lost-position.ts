@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { replication } from '@holdfast/agent-sdk';
+import { ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { hasProof, recordProof } from './completeness.ts';
 import type { SqlClient } from './flavor.ts';
 import { type Context, runFile } from './flavor.ts';
-import { findRebuildProblem } from './rehearsal.ts';
+import { canRebuild } from './rebuild.ts';
 import { isAtDamagedEvent, readReplicationState } from './replication-state.ts';
 import type { ReplicationState } from './server-state.ts';
 import { Sql } from './sql.ts';
@@ -50,7 +50,11 @@ export async function retryOrGiveUp(
     writeFileSync(path, attempt);
     return false;
   }
-  if (!isNext(context, reports) || (await findRebuildProblem(context, source, reports))) return false;
+  if (
+    !isNext(context, reports) ||
+    !(await canRebuild(context, new ReplicationBoard(context), source, 'log-removed'))
+  )
+    return false;
   // Rotate the binary log, so that the rebuilt replica starts in a short file: the server scans a file from its start.
   await primary.query('flush binary logs');
   rmSync(path);

@@ -25,6 +25,7 @@ export const PARAMETERS = {
       'on: a commit waits until a replica has received it, as long as a replica is connected. strict: commits ' +
       'also wait while no replica is connected, which blocks writes. off: commits never wait, and the latest ' +
       'commits may be lost if the primary fails.',
+    reloadable: true,
     default: 'on',
   }),
   port: parameter.integer({ text: 'Port', default: 3306, min: 1, max: 65_535 }),
@@ -62,6 +63,7 @@ export const PARAMETERS = {
   user: parameter.string({ text: 'System user of the server', default: 'mysql' }),
   admin_user: parameter.string({
     text: 'Database user with all privileges, for connections over the Unix socket',
+    reloadable: true,
     default: 'root',
   }),
   admin_password: parameter.string({

@@ -10,16 +10,20 @@ export function rememberOptions(context: Context, options: string): void {
   writeFileSync(optionsFile(context), options, { mode: 0o600 });
 }
 
-/** Returns the configuration file's options that the server was started with. */
-export function startedOptions(context: Context): string {
+/** Returns the configuration file's options that the server was started with, as they are written. */
+export function startedVerbatimOptions(context: Context): string {
   return existsSync(optionsFile(context)) ? readFileSync(optionsFile(context), 'utf8') : '';
+}
+
+/** Returns those options with hyphens for underscores. */
+export function startedOptions(context: Context): string {
+  return startedVerbatimOptions(context).replaceAll('_', '-');
 }
 
 /** Returns the options that have changed since the server started. The server itself does not track this. */
 export function pendingOptions(context: Context, options: string): string[] {
-  const path = optionsFile(context);
-  if (!existsSync(path)) return [];
-  const [started, now] = [parseOptions(readFileSync(path, 'utf8')), parseOptions(options)];
+  if (!existsSync(optionsFile(context))) return [];
+  const [started, now] = [parseOptions(startedOptions(context)), parseOptions(options)];
   return [...new Set([...started.keys(), ...now.keys()])]
     .filter((name) => started.get(name) !== now.get(name))
     .sort()

@@ -1,14 +1,17 @@
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
+import { synchronousCandidates } from '../database/never-promoted.ts';
 import { deferPromotion } from '../database/slow-servers.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { hasProof, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
+import { deferralOf } from './deferred-start.ts';
 import { filterFlags, logFilters } from './filters.ts';
 import { collectFinalPositions, RESERVE_MS } from './final-positions.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import type { Instance } from './instance.ts';
 import { rememberWritable } from './last-role.ts';
+import { missingFilesReason } from './missing-files.ts';
 import { readReplicationState, waitForGtid } from './replication-state.ts';
 import { ensureUser } from './replication-user.ts';
 import { startScheduler } from './scheduled-events.ts';
@@ -33,18 +36,20 @@ export async function promote(context: Context, instance: Instance): Promise<voi
   const { flavor } = context;
   const { synchronous } = context.parameters;
   const self = context.nodeName ?? '';
-  const diskError = diskFullReason(...volumesOf(context));
+  await instance.startIfDeferred();
+  const diskError =
+    deferralOf(context) ?? diskFullReason(...volumesOf(context)) ?? missingFilesReason(context);
   if (diskError !== undefined) {
     await board.setPromotionScore(undefined);
     throw new AgentError(`cannot promote this instance: ${diskError}`);
   }
-  await instance.startIfDeferred();
   const before = await board.readRecord();
   const states = new Map<string, ReplicationState>();
   const { reports, chosen } = await chooseAndCatchUp(context, instance, before, states);
-  const followers = reports.flatMap(({ node, role, stalled }) =>
+  const able = reports.flatMap(({ node, role, stalled }) =>
     role === 'replica' && node !== self && !stalled && logFilters(context).length === 0 ? [node] : [],
   );
+  const followers = synchronousCandidates(able, reports, { mode: synchronous, count: 1 });
   const state = (chosen.node === self && states.get(self)) || (await readReplicationState(sql));
   const positions = [state.position, ...reports.map((each) => each.position)];
   const { serverId, since, isFirst } = flavor.planPromotion(state, before, positions);

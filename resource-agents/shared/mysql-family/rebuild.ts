@@ -1,10 +1,12 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
 import type { ReplicationBoard } from '@holdfast/agent-sdk';
+import { type Damage, destructionProblem } from '../database/known-damage.ts';
 import { dataEntries, setAside } from '../database/set-aside.ts';
 import { makeEmptyDatabase } from './data-directory.ts';
 import { type Context, runFile } from './flavor.ts';
-import { compareWithPrimary } from './lineage.ts';
+import { compareWithPrimary, isAnotherDatabase } from './lineage.ts';
+import { binaryLogIndex } from './missing-files.ts';
 import { findRebuildProblem } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
 import { optionValue, readVerbatimOptions, refuseForeignServer, startServer, stopServer } from './server.ts';
@@ -15,13 +17,16 @@ export function rebuildMarker(context: Context): string {
   return runFile(context, '.renew');
 }
 
-/** Returns true if this node's data could be replaced now. The reports name what is in the way. */
+/** Returns true if this node's data may be replaced now. After a refusal, the caller must report its role again. */
 export async function canRebuild(
   context: Context,
   board: ReplicationBoard,
   source: string,
+  damage: Damage,
 ): Promise<boolean> {
-  const problem = await findRebuildProblem(context, source, await board.reports());
+  const problem =
+    (await findRebuildProblem(context, source, await board.reports())) ??
+    (await destructionProblem(board, { node: context.nodeName ?? '', damage, step: 'rebuild' }));
   if (problem !== undefined) context.log('warn', `keeping the data, because ${problem}`);
   return problem === undefined;
 }
@@ -36,22 +41,25 @@ export async function needsRebuild(
   // If the primary is unreachable, do not rebuild. Replication will reveal any divergence later.
   if (!comparison) return 'undecided';
   const { own, primary, local } = comparison;
-  const isForeign = own.isOriginal || context.flavor.countErrant(own, primary) > 0n;
-  if (!isForeign && !existsSync(rebuildMarker(context))) return 'no';
+  if (isAnotherDatabase(own, primary.position)) return 'undecided';
+  const hasDiverged = context.flavor.countErrant(own, primary) > 0n;
+  if (!hasDiverged && !existsSync(rebuildMarker(context))) return 'no';
   // Lost commits suggest that the primary has the wrong data, so the operator decides.
-  const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
-  const hasLost = context.flavor.lostCommits(context.nodeName ?? '', own, record, primary, local) > 0n;
-  if (hasLost || reports.some(({ hasLostCommits }) => hasLostCommits)) return 'undecided';
-  return (await canRebuild(context, board, source)) ? 'yes' : 'undecided';
+  if (context.flavor.lostCommits(context.nodeName ?? '', own, await board.readRecord(), primary, local) > 0n)
+    return 'undecided';
+  return (await canRebuild(context, board, source, hasDiverged ? 'diverged' : 'log-removed'))
+    ? 'yes'
+    : 'undecided';
 }
 
 /** Moves the data aside without reading it, since it may be too damaged for the server to start. */
 export async function discardData(context: Context, board: ReplicationBoard): Promise<void> {
   const { datadir } = context.parameters;
-  if (dataEntries(datadir).length === 0) return;
   refuseForeignServer(context);
-  const text = `rebuilding the replica; the old data was moved to ${setAside(datadir)}`;
-  await board.noteInHistory(text).catch(logFailure(context));
+  const path = dataEntries(datadir).length > 0 && setAside(datadir);
+  await setAsideBinaryLogs(context);
+  const text = `rebuilding the replica; the old data was moved to ${path}`;
+  if (path) await board.noteInHistory(text).catch(logFailure(context));
 }
 
 /** Moves the data aside and restarts the server with an empty database. */
@@ -61,6 +69,7 @@ export async function resetData(context: Context, board: ReplicationBoard, sourc
   const lost = context.flavor.countErrant(own, other);
   await stopServer(context);
   const asidePath = setAside(context.parameters.datadir);
+  await setAsideBinaryLogs(context);
   const text = `moved the old data to ${asidePath}; transactions missing on the primary: ${lost}`;
   await board.noteInHistory(text).catch(logFailure(context));
   await makeEmptyDatabase(context);
@@ -76,13 +85,9 @@ export async function resetData(context: Context, board: ReplicationBoard, sourc
 export async function setAsideBinaryLogs(context: Context): Promise<void> {
   const options = await readVerbatimOptions(context);
   const log = optionValue(context, options, 'log_bin');
-  const files = { index: optionValue(context, options, 'log_bin_index') || log, state: log };
-  for (const [extension, configured] of Object.entries(files)) {
-    if (!configured) continue;
-    const { dir, name } = parse(resolve(context.parameters.datadir, configured));
-    const path = join(dir, `${name}.${extension}`);
-    if (existsSync(path)) renameSync(path, `${path}.aside-${Date.now()}`);
-  }
+  const { dir, name } = parse(resolve(context.parameters.datadir, log ?? ''));
+  for (const path of [binaryLogIndex(context, options), log && join(dir, `${name}.state`)])
+    if (path && existsSync(path)) renameSync(path, `${path}.aside-${Date.now()}`);
 }
 
 /** Records how many transactions were lost in the failover that replaced this node as primary. */

@@ -2,9 +2,11 @@ import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
 import { directoryFacts, obstaclesTo, type RehearsalFacts, rebuildProblem } from '../database/rehearsal.ts';
 import { versionNotes } from '../database/tested-versions.ts';
+import type { Addresses } from './addresses.ts';
 import { findProgram } from './data-directory.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import { userProblem } from './replication-user.ts';
+import { undecidedEvents } from './scheduled-events.ts';
 import { optionValue, readVerbatimOptions } from './server.ts';
 import { Sql, TooManyConnectionsError } from './sql.ts';
 import { outsideFilesProblem, volumesOf } from './volumes.ts';
@@ -13,7 +15,12 @@ import { outsideFilesProblem, volumesOf } from './volumes.ts';
 const NOT_COPIED = /\.\d{6,}$|^ibtmp|^#innodb_temp$/;
 /** The rollback of a transaction with more changed rows takes a good part of a demotion's timeout. */
 const LARGE_ROWS = 1_000_000;
+const LOGIN_MS = 4000;
 const LARGEST = 'select coalesce(max(trx_rows_modified), 0) as changed from information_schema.innodb_trx';
+
+const MEMORY_TABLE = `select min(concat(table_schema, '.', table_name)) as memory from information_schema.tables
+  where table_schema not in ('mysql', 'sys', 'performance_schema', 'information_schema') and engine = 'MEMORY'
+    and table_type = 'BASE TABLE'`;
 
 /** Returns what a rebuild needs of this host. The server need not run. */
 export async function hostFacts(context: Context): Promise<RehearsalFacts> {
@@ -64,13 +71,38 @@ export async function serverFacts(
 async function primaryFacts({ flavor: { seeding } }: Context, sql: SqlClient): Promise<RehearsalFacts> {
   const { changed, version = '' } = await sql.query(`${LARGEST}; select version() as version`);
   const large = `a transaction has changed ${changed} rows: wait for its end`;
+  const uncopied = await seeding.copyProblem?.(sql);
+  // A method of copying that leaves such tables out has already named them.
+  const { memory = 'NULL' } = seeding.copyProblem ? {} : await sql.query(MEMORY_TABLE);
+  const emptied = `a replica that restarts loses the rows of ${memory} (MEMORY), and may then stop: convert to InnoDB`;
   return {
+    warnings: [...(memory === 'NULL' ? [] : [emptied]), ...(await undecidedEvents(sql))],
     ...(seeding.seriesOf && { series: seeding.seriesOf(version) }),
     obstacles: [
-      ...obstaclesTo('copy', await seeding.copyProblem?.(sql)),
+      ...obstaclesTo('copy', uncopied),
       ...obstaclesTo('switchover', Number(changed) > LARGE_ROWS ? large : undefined),
     ],
   };
+}
+
+/** Logs in to other instances as replication would, and returns those that do not let this node in. */
+export async function findRefusals(
+  context: Context,
+  addresses: Addresses,
+  nodes: readonly string[],
+): Promise<RehearsalFacts> {
+  const results = await Promise.all(
+    nodes.map(async (node) => {
+      const address = await addresses.of(node);
+      if (address === undefined) return [{ node, reason: 'it has not published its address' }];
+      return new Sql(context, address).query('select 1 as one', LOGIN_MS).then(
+        () => [],
+        // A promotion frees the connections.
+        (error: Error) => (error instanceof TooManyConnectionsError ? [] : [{ node, reason: error.message }]),
+      );
+    }),
+  );
+  return results.flat().length > 0 ? { refusedBy: results.flat() } : {};
 }
 
 /** Returns why this node's data could not be replaced now. Asks the primary itself, whose report may be minutes old. */

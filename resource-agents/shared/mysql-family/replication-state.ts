@@ -59,6 +59,8 @@ export function upstreamOf(row: Readonly<Record<string, string>>, received: stri
   const bytes = isOneFile
     ? count('Read_Source_Log_Pos') - count('Exec_Source_Log_Pos')
     : count('Relay_Log_Space');
+  const isDelayed = Number(row.SQL_Delay) > 0;
+  const isPaused = isConnected && column('Replica_SQL_Running') === 'No' && !Number(row.Last_SQL_Errno);
   return {
     address,
     isConnected,
@@ -69,7 +71,8 @@ export function upstreamOf(row: Readonly<Record<string, string>>, received: stri
     received,
     lagMs: seconds === 'NULL' ? undefined : Number(seconds) * 1000,
     lagBytes: bytes > 0n ? bytes : 0n,
-    isDelayed: Number(row.SQL_Delay) > 0,
+    isDelayed,
+    isHeld: (row.Until_Condition ?? 'None') !== 'None' || (isDelayed && isPaused),
   };
 }
 
@@ -94,22 +97,30 @@ export function isDraining(state: ReplicationState): boolean {
   return isCatchingUp(state) && !state.upstream?.isReceiving;
 }
 
+interface DrainSteps {
+  /** Called while the relay log is still safe, with the state. Returns the new state. */
+  readonly prepare?: (state: ReplicationState) => Promise<ReplicationState>;
+  /** Called while the replica makes no progress. */
+  readonly unblock?: () => Promise<void>;
+}
+
 /**
  * Stops a replica's IO thread, and waits up to `applyMs` for it to apply its relay log. `unapplied` in the result shows
  * whether it finished.
- * @param unblock called while the replica makes no progress @throws AgentError if the server does not respond
+ * @throws AgentError if the server does not respond
  */
 export async function drainRelayLog(
   sql: SqlClient,
   applyMs: number,
-  unblock?: () => Promise<void>,
+  { prepare, unblock }: DrainSteps = {},
 ): Promise<ReplicationState> {
   const endMs = performance.now() + applyMs;
   let state = await readReplicationState(sql);
+  if (prepare && state.upstream?.isReceiving) state = await prepare(state);
   const { statements, keepsRelayLog } = sql.flavor;
   const mayStart = state.upstream?.isReceiving || (keepsRelayLog && state.unapplied > 0n);
   const steps = [
-    ...(mayStart && !state.upstream?.isApplying ? [statements.startApplying] : []),
+    ...(mayStart && !state.upstream?.isApplying && !state.upstream?.isHeld ? [statements.startApplying] : []),
     ...(state.upstream?.isReceiving ? [statements.stopReceiving] : []),
   ];
   if (steps.length > 0) state = await sql.flavor.readState(sql, `${steps.join('; ')};`);

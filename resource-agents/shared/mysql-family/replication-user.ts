@@ -22,6 +22,7 @@ export async function ensureUser(context: Context, sql: SqlClient): Promise<void
   if (privileges.length > 0) return correct(context, sql, { privileges, isWritable: true });
   const { account, password, grant } = clausesOf(context);
   await sql.query(`create user if not exists ${account} ${password}; ${grant}`);
+  await correct(context, sql, { privileges: context.flavor.privileges, isWritable: true, isNew: true });
 }
 
 /** Applies the parameter once after each change. An administrator's own change is not undone. @throws AgentError */
@@ -48,10 +49,7 @@ export async function userProblem(context: Context, sql: SqlClient): Promise<str
     : undefined;
 }
 
-/**
- * The server takes the account with the most specific host, even if it has no user name. `mariadb-install-db` creates
- * such an account for its own host, from which the replication user then cannot log in.
- */
+/** An anonymous account that was created since the server's start still hides the replication user. */
 async function denialRemedy(sql: SqlClient): Promise<string> {
   const { accounts } =
     await sql.query(`select coalesce(group_concat(concat(quote(''), '@', quote(host))), '') as accounts
@@ -62,18 +60,49 @@ async function denialRemedy(sql: SqlClient): Promise<string> {
 async function correct(
   context: Context,
   sql: SqlClient,
-  { privileges, isWritable }: { readonly privileges: readonly string[]; readonly isWritable: boolean },
+  {
+    privileges,
+    isWritable,
+    isNew,
+  }: { readonly privileges: readonly string[]; readonly isWritable: boolean; readonly isNew?: true },
 ): Promise<void> {
   const { account, password, grant } = clausesOf(context);
+  const { present, hidden } = await readHosts(context, sql);
+  const outdated =
+    !isNew && (await isDenied(context))
+      ? [account, ...present.map((host) => clausesOf(context, host).account)]
+      : [];
   const statements = [
     ...(context.flavor.privileges.every((each) => privileges.includes(each)) ? [] : [grant]),
-    ...((await isDenied(context)) ? [`alter user ${account} ${password}`] : []),
+    ...hidden
+      .map((host) => clausesOf(context, host))
+      .flatMap((each) => [`create user if not exists ${each.account} ${password}`, each.grant]),
+    ...outdated.map((each) => `alter user ${each} ${password}`),
   ];
   if (statements.length === 0) return;
   const { allowAdministrator, stopWrites } = context.flavor.statements;
   await sql
     .query(`${allowAdministrator}; set session sql_log_bin=0, lock_wait_timeout=5; ${statements.join('; ')}`)
     .finally(() => isWritable || sql.query(stopWrites));
+}
+
+/**
+ * Returns the hosts for which the user has an account of its own, and those that need one. The server takes the account
+ * with the most specific host, even if it has no user name, and `mariadb-install-db` creates such an account.
+ */
+async function readHosts(
+  { parameters }: Context,
+  sql: SqlClient,
+): Promise<Record<'present' | 'hidden', string[]>> {
+  const hostsOf = (user: string) => `(select coalesce(group_concat(host), '') from mysql.user
+    where user = ${quoted(user)} and host not in ('%', '', 'localhost'))`;
+  const row = await sql.query(
+    `select ${hostsOf(parameters.replication_user)} as own, ${hostsOf('')} as anonymous`,
+  );
+  const [present = [], anonymous = []] = [row.own, row.anonymous].map((list) =>
+    list ? list.split(',') : [],
+  );
+  return { present, hidden: anonymous.filter((host) => !present.includes(host)) };
 }
 
 /** A user without any privilege has `usage`, so the list is empty only if the user does not exist. */
@@ -94,8 +123,11 @@ async function isDenied(context: Context): Promise<boolean> {
   }
 }
 
-function clausesOf({ parameters, flavor }: Context): Record<'account' | 'password' | 'grant', string> {
-  const account = `${quoted(parameters.replication_user)}@'%'`;
+function clausesOf(
+  { parameters, flavor }: Context,
+  host = '%',
+): Record<'account' | 'password' | 'grant', string> {
+  const account = `${quoted(parameters.replication_user)}@${quoted(host)}`;
   return {
     account,
     password: `identified by ${quoted(parameters.replication_password)}`,

@@ -9,11 +9,14 @@ import { quoted, Sql } from './sql.ts';
  * the primary, and keeps its scheduler off until it is promoted.
  */
 
+const MAX_NAMED = 3;
+
 interface ScheduledEvent {
   readonly schema: string;
   readonly name: string;
   readonly definer: string;
-  readonly isEnabled: boolean;
+  /** Undefined while the event has the status that replication has given it. */
+  readonly isEnabled: boolean | undefined;
 }
 
 /** Copies the enabled status of the scheduled events from the primary to a replica. */
@@ -22,8 +25,8 @@ export async function mirrorEvents(context: Context, sql: SqlClient, source: str
   const own = await readEvents(sql);
   const primary = await readEvents(new Sql(context, source));
   const statements = own.flatMap(({ schema, name, definer, isEnabled }) => {
-    const wanted = primary.some((each) => each.schema === schema && each.name === name && each.isEnabled);
-    if (wanted === isEnabled) return [];
+    const wanted = primary.find((each) => each.schema === schema && each.name === name)?.isEnabled;
+    if (wanted === isEnabled || (wanted === undefined && !isEnabled)) return [];
     // Without the DEFINER clause, the agent's own user would become the definer.
     const event = `${identifier(schema)}.${identifier(name)}`;
     return `alter definer=${account(definer)} event ${event} ${wanted ? 'enable' : 'disable'}`;
@@ -33,6 +36,17 @@ export async function mirrorEvents(context: Context, sql: SqlClient, source: str
   await sql
     .query(`${allowAdministrator}; set names utf8mb4; set session sql_log_bin=0; ${statements.join('; ')}`)
     .finally(() => sql.query(stopWrites));
+}
+
+/** Names the events of a primary that arrived too shortly before its promotion for their status to be copied. */
+export async function undecidedEvents(sql: SqlClient): Promise<string[]> {
+  return (await readEvents(sql))
+    .filter(({ isEnabled }) => isEnabled === undefined)
+    .slice(0, MAX_NAMED)
+    .map(
+      ({ schema, name }) =>
+        `the event ${schema}.${name} does not run, because replication has disabled it: enable or disable it with ALTER EVENT`,
+    );
 }
 
 /** Starts the scheduler on a new primary, if it is configured. A failure here does not undo the promotion. */
@@ -64,7 +78,7 @@ async function readEvents(sql: SqlClient): Promise<ScheduledEvent[]> {
       schema: text(schema),
       name: text(name),
       definer: text(definer),
-      isEnabled: status === 'ENABLED',
+      isEnabled: status === 'ENABLED' || (status === 'DISABLED' ? false : undefined),
     };
   });
 }

@@ -1,4 +1,5 @@
 import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { synchronousCandidates } from '../database/never-promoted.ts';
 import type { Addresses } from './addresses.ts';
 import { isReportedFiltered } from './filters.ts';
 import type { Context, SqlClient } from './flavor.ts';
@@ -37,8 +38,10 @@ export async function reconcileSemiSync(
   const self = context.nodeName;
   // Skip replicas without a completeness proof, which would block every failover while the record lists them.
   const others = reports.filter(({ node, role }) => role === 'replica' && node !== self);
-  const fit = others.filter(({ incomplete, sync }) => !incomplete || sync === 'waits');
   const mode = context.parameters.synchronous;
+  const complete = others.flatMap(({ node, incomplete }) => (incomplete ? [] : node));
+  const candidates = synchronousCandidates(complete, reports, { mode, count: 1 });
+  const fit = others.filter(({ node, sync }) => candidates.includes(node) || sync === 'waits');
   // A filtered replica is never promoted, but in strict mode no commit would succeed without it.
   const running = fit.length === 0 && mode === 'strict' ? others.filter(isReportedFiltered) : fit;
   const replicas = running.map(({ node }) => node).sort();

@@ -1,11 +1,13 @@
 import type { replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
+import { neverPromotedOf } from '../database/never-promoted.ts';
 import { obstaclesTo, type RehearsalFacts, recentFacts } from '../database/rehearsal.ts';
 import { proofOf } from './completeness.ts';
 import { filterFlags } from './filters.ts';
 import { type Context, runFile } from './flavor.ts';
-import { pendingOptions } from './pending-restart.ts';
-import { serverFacts } from './rehearsal.ts';
+import { missingFilesReason, rememberParts } from './missing-files.ts';
+import { pendingOptions, startedVerbatimOptions } from './pending-restart.ts';
+import { findRefusals, serverFacts } from './rehearsal.ts';
 import { isDraining } from './replication-state.ts';
 import { updateUser } from './replication-user.ts';
 import type { PrimaryParts } from './semi-sync.ts';
@@ -38,7 +40,8 @@ export async function describeServer(
     context.parameters.synchronous !== 'strict' &&
     ((state.waiting > 0 && state.acknowledging === 0) ||
       known.some(({ prevents }) => prevents === 'commits'));
-  const facts = await examine(context, parts, { isWritable: state.isWritable, isUrgent: isCut || isHanging });
+  const facts = await examine(context, parts, state, isCut || isHanging);
+  const missing = missingFilesReason(context);
   const full = diskFullReason(...volumesOf(context));
   // The error with which the connection to a lost primary ended would hide the progress.
   const warning = full ?? (upstream?.error && !isDraining(state) ? upstream.problem : undefined);
@@ -59,6 +62,8 @@ export async function describeServer(
     ...(warning === undefined ? {} : { trouble: warning }),
     ...facts,
     ...more,
+    ...(missing === undefined ? {} : { incomplete: true, trouble: missing }),
+    ...(missing !== undefined && role === 'replica' ? { stalled: true } : {}),
     obstacles: [...known, ...(facts.obstacles ?? [])],
   };
 }
@@ -76,6 +81,7 @@ function replicaFlags(
   const session = proofOf(context, state);
   return {
     sync: acknowledges ? 'waits' : 'follows',
+    ...neverPromotedOf(context),
     ...(session === undefined ? {} : { session }),
     ...(session === undefined || isStopped || isStuck ? { incomplete: true } : {}),
     ...(isStopped || isFull ? { stalled: true } : {}),
@@ -83,21 +89,49 @@ function replicaFlags(
   };
 }
 
-function examine(
+async function examine(
   context: Context,
-  { sql }: PrimaryParts,
-  { isWritable, isUrgent }: { readonly isWritable: boolean; readonly isUrgent: boolean },
+  { sql, board, addresses }: PrimaryParts,
+  { isWritable, upstream }: ReplicationState,
+  isUrgent: boolean,
 ): Promise<RehearsalFacts> {
-  const key = JSON.stringify([isWritable, serverProcess(context).find()]);
+  const key = JSON.stringify([isWritable, serverProcess(context).find(), missingFilesReason(context)]);
+  const step = isWritable ? 'copy' : 'promotion';
   return recentFacts({ path: runFile(context, '.rehearsal'), key, isUrgent }, async () => {
     const options = await readVerbatimOptions(context).catch(() => undefined);
     if (options !== undefined) rememberVolumes(context, (name) => optionValue(context, options, name));
-    const refusal = await updateUser(context, sql, isWritable).then(
-      () => undefined,
-      (error: Error) => `replication_user cannot be set up: ${error.message}`,
+    const failureOf = (work: Promise<void>, what: string) =>
+      work.then(
+        () => undefined,
+        (error: Error) => `${what}: ${error.message}`,
+      );
+    const refusal = await failureOf(
+      updateUser(context, sql, isWritable),
+      'replication_user cannot be set up',
     );
-    const facts = await serverFacts(context, sql, isWritable);
-    const refused = obstaclesTo(isWritable ? 'copy' : 'promotion', refusal);
-    return { ...facts, obstacles: [...refused, ...(facts.obstacles ?? [])] };
+    const unlisted = await failureOf(
+      rememberParts(context, sql, startedVerbatimOptions(context)),
+      'its files cannot be listed',
+    );
+    // A replica that is not connected already reports why, and a new one may not have received the user yet.
+    const peers = (await board.reports()).filter(
+      ({ node, role, incomplete }) =>
+        node !== context.nodeName &&
+        !incomplete &&
+        (role === 'replica' || (role === 'primary' && upstream?.isConnected)),
+    );
+    const [facts, refusals] = await Promise.all([
+      serverFacts(context, sql, isWritable),
+      findRefusals(
+        context,
+        addresses,
+        peers.map(({ node }) => node),
+      ),
+    ]);
+    return {
+      ...facts,
+      ...refusals,
+      obstacles: [...obstaclesTo(step, refusal, unlisted), ...(facts.obstacles ?? [])],
+    };
   });
 }

@@ -50,4 +50,6 @@ export interface Upstream {
   readonly lagBytes: bigint;
   /** Whether the DBA has made the replica apply each transaction late. */
   readonly isDelayed: boolean;
+  /** Whether the DBA has set an UNTIL condition, or has paused a delayed replica, as for a point-in-time recovery. */
+  readonly isHeld: boolean;
 }

@@ -2,12 +2,13 @@ import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path';
 import { AgentError, listProcesses, SupervisedProcess, unlessAbsent } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
+import { stopForeignServer } from '../database/foreign-server.ts';
 import { DENIED, programOf } from '../processes/server-processes.ts';
 import { deleteProof } from './completeness.ts';
 import { findProgram, identityOf, logFile, makeDirectory, userOption } from './data-directory.ts';
 import { type Context, runFile } from './flavor.ts';
 import { rememberWritable } from './last-role.ts';
-import { rememberOptions } from './pending-restart.ts';
+import { rememberOptions, startedOptions } from './pending-restart.ts';
 import { forgetUser } from './replication-user.ts';
 import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 import { leastFreeBytes, volumesOf } from './volumes.ts';
@@ -31,8 +32,8 @@ export function serverProcess(context: Context): SupervisedProcess {
 }
 
 /**
- * Starts the server read-only, with replication stopped. Returns false if it is still in crash recovery, which
- * continues in the background. @throws AgentError if it exits
+ * Starts the server read-only, with replication stopped. Returns false if it refuses the agent, or is still
+ * in crash recovery, which continues in the background. @throws AgentError if it exits
  */
 export async function startServer(context: Context, more: readonly string[] = []): Promise<boolean> {
   const { datadir, socket } = context.parameters;
@@ -44,9 +45,8 @@ export async function startServer(context: Context, more: readonly string[] = []
   deleteProof(context);
   forgetUser(context);
   rememberWritable(context, false);
-  const fromFile = await readConfigOptions(context);
-  rememberOptions(context, fromFile);
-  const required = requiredOptions(context, fromFile);
+  rememberOptions(context, await readVerbatimOptions(context));
+  const required = requiredOptions(context, startedOptions(context));
   context.flavor.enforceOptions?.(context, required);
   const given = context.parameters.options.split(/\s+/).filter((each) => each !== '');
   const server = serverProcess(context);
@@ -58,15 +58,17 @@ export async function startServer(context: Context, more: readonly string[] = []
     logFile: logFile(context),
     ...identity,
   });
-  const serves = await context.waitUntil(
+  let isRefused = false;
+  const hasAnswered = await context.waitUntil(
     async () => {
       if (server.find() === undefined)
         throw new AgentError(`the server exited during startup; see ${logFile(context)}`);
       // The server creates its socket last, so running the client earlier only wastes time.
-      return existsSync(socket) && (await isServing(context));
+      return existsSync(socket) && (await isServing(context).catch(() => (isRefused = true)));
     },
     Math.min(START_WAIT_MS, context.remainingMs),
   );
+  const serves = hasAnswered && !isRefused;
   if (serves) markRecovered(context);
   return serves;
 }
@@ -79,6 +81,12 @@ export function refuseForeignServer({ parameters: { datadir }, flavor }: Context
       `${datadir} is in use by process ${other}, which the cluster did not start: ` +
         `disable its systemd unit, for example with "systemctl disable --now ${flavor.name}"`,
     );
+}
+
+/** Shuts down any server that uses the data directory but was not started by the cluster. */
+export async function stopForeign(context: Context): Promise<void> {
+  const pid = serverOn(context.parameters.datadir);
+  if (pid !== undefined) await stopForeignServer(context, pid, context.remainingMs - KILL_RESERVE_MS);
 }
 
 /** Finds any server that uses the data directory, by its working directory. */

@@ -1,8 +1,10 @@
 import { AgentError } from '@holdfast/agent-sdk';
 import type { Context, SqlClient } from './flavor.ts';
+import { undoEmptyTransactions } from './lineage.ts';
 import { drainRelayLog } from './replication-state.ts';
 import { stopScheduler } from './scheduled-events.ts';
 import type { ReplicationState } from './server-state.ts';
+import { quoted } from './sql.ts';
 import { leastFreeBytes } from './volumes.ts';
 
 /** With less free space, a write to the binary log may block at any moment. */
@@ -22,6 +24,13 @@ export class MustKillError extends AgentError {}
 /** Returns the condition that the transaction of a session is in the given state. */
 function inState(state: string): string {
   return `id in (select trx_mysql_thread_id from information_schema.innodb_trx where trx_state = '${state}')`;
+}
+
+/** Returns the condition that a session belongs neither to the server nor to the agents. */
+export function clientSessions({ parameters }: Context): string {
+  const own = ['system user', 'event_scheduler', 'unauthenticated user', parameters.replication_user];
+  return `(user not in (${own.map(quoted).join(', ')}) and command not like 'Binlog Dump%'
+    and not (user = ${quoted(parameters.admin_user)} and host = 'localhost'))`;
 }
 
 /**
@@ -87,12 +96,14 @@ async function isAtConnectionLimit(sql: SqlClient): Promise<boolean> {
 
 /** Drains the local relay log, and closes the clients if a lock holds that up, as one of a dump does. */
 export function applyRelayLog(context: Context, sql: SqlClient, applyMs: number): Promise<ReplicationState> {
-  return drainRelayLog(sql, applyMs, async () => {
+  const prepare = (state: ReplicationState) => undoEmptyTransactions(context, sql, state);
+  const unblock = async () => {
     if ((await sql.query(BLOCKED_APPLIERS)).blocked === '0') return;
     context.log(
       'warn',
       'closing all client connections, because a lock keeps the relay log from being applied',
     );
     await closeClients(context, sql).catch((error: Error) => context.log('warn', error.message));
-  });
+  };
+  return drainRelayLog(sql, applyMs, { prepare, unblock });
 }

@@ -18,11 +18,18 @@ const TOO_MANY_CONNECTIONS = /^ERROR (1040 |\d+ \(\w+\): Received error packet .
  */
 const ACCESS_DENIED =
   /^ERROR (\d+ \(\w+\): Received error packet .* )?(1045|1130|1524|1698|1820|1862|3118|3955|4151) /;
+/** Errors of the server itself. The numbers from 2000 to 2999 are those of the client. */
+const SERVER_ERROR = /^ERROR (\d+ \(\w+\): Received error packet |[13-9]\d{3} )/;
+/** A server with these errors is shutting down or has lost its storage, which another node would cure. */
+const BROKEN = /^ERROR 1053 |errno|Errcode|from storage engine/;
 /** What MySQL's client prints on standard output instead of error 1862. */
 const EXPIRED = 'Please use --connect-expired-password';
 
-/** The server has refused the connection. It is therefore alive, and has run none of the statements. */
-export class RefusedError extends AgentError {}
+/** The server has answered with an error, and is therefore alive. */
+export class AnsweredError extends AgentError {}
+
+/** The server has refused the connection, and has run none of the statements. */
+export class RefusedError extends AnsweredError {}
 
 /** All connections are in use, including the one that the server reserves for administrators. */
 export class TooManyConnectionsError extends RefusedError {}
@@ -94,17 +101,25 @@ export class Sql implements SqlClient {
       const lastLine = stderr.trim().split('\n').at(-1) || `no response within ${timeoutMs} ms`;
       const message = `query on ${this.#address ?? 'the local server'} failed: ${lastLine}`;
       if (TOO_MANY_CONNECTIONS.test(lastLine)) throw new TooManyConnectionsError(message);
-      throw ACCESS_DENIED.test(lastLine) ? new RefusedError(message) : new AgentError(message);
+      if (ACCESS_DENIED.test(lastLine)) throw new RefusedError(message);
+      throw SERVER_ERROR.test(lastLine) && !BROKEN.test(lastLine)
+        ? new AnsweredError(message)
+        : new AgentError(message);
     }
-    const rows = stdout.split(/^\*+ \d+\. row \*+$/m).flatMap((text) => {
-      const columns = [...text.matchAll(/^ *(\w+): (.*)$/gm)].map(([, name, value]) => [name, value]);
-      return columns.length === 0 ? [] : Object.fromEntries(columns);
-    });
+    const rows = parseRows(stdout);
     // Every SELECT of the agent returns a row.
     if (/^\s*select/.test(statements) && rows.length === 0)
       throw new AgentError(`query on ${this.#address ?? 'the local server'} returned no result`);
     return rows;
   }
+}
+
+/** Parses the client's vertical output. */
+export function parseRows(output: string): Row[] {
+  return output.split(/^\*+ \d+\. row \*+$/m).flatMap((text) => {
+    const columns = [...text.matchAll(/^ *(\w+): (.*)$/gm)].map(([, name, value]) => [name, value]);
+    return columns.length === 0 ? [] : Object.fromEntries(columns);
+  });
 }
 
 export function quoted(text: string): string {

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { freeBytes } from '../database/disk-space.ts';
 import { type Context, readRunFile, writeRunFile } from './flavor.ts';
 
-const DIRECTORY_OPTIONS = [
+export const DIRECTORY_OPTIONS = [
   'innodb_data_home_dir',
   'innodb_log_group_home_dir',
   'innodb_undo_directory',

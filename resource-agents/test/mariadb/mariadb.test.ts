@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { AgentContext, replication } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { requireKnownSource } from '../../ocf/mariadb/backup-position.ts';
 import { MARIADB } from '../../ocf/mariadb/flavor.ts';
 import {
   binlogStateAt,
@@ -282,6 +283,16 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
       for (const { pid } of others) process.kill(-pid!, 'SIGKILL');
     }
   }, 50_000);
+
+  test('tell a backup of this database from one of another with the same GTIDs', async () => {
+    const sql = sqlWith(/^$/, '');
+    const row = await sql.query(`set server_id = 1000001; flush engine logs; show master status;
+      select @@gtid_binlog_pos as gtid`);
+    const backup = { file: row.File ?? '', offset: BigInt(row.Position ?? ''), gtid: row.gtid ?? '' };
+    await requireKnownSource([sql], backup);
+    const other = { ...backup, offset: backup.offset - 7n };
+    await expect(requireKnownSource([sql], other)).rejects.toThrow('may be of another database');
+  });
 
   test('show that the GTID position is not durable while a commit waits for disk space', async () => {
     const parameters = { socket, admin_user: 'root', admin_password: '' } as Context['parameters'];

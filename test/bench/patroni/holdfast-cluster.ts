@@ -3,22 +3,29 @@ import { join } from 'node:path';
 import { DatabaseCluster } from '../../cluster/databases/fixtures/database-cluster.ts';
 import { holdfastPostgres } from '../../cluster/databases/fixtures/holdfast-postgres.ts';
 import type { PgBouncer } from '../../cluster/databases/fixtures/pgbouncer.ts';
+import type { ReplicatedDatabase } from '../../cluster/databases/fixtures/replicated-database.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
-import { baseConfiguration } from '../../harness/namespaces/namespace-cluster.ts';
+import { baseConfiguration, type NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { NO_TOLERANCE, SHIPPED_TIMING } from '../../harness/timing.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
-/** PostgreSQL under Holdfast, configured as in examples/postgres, with fencing and without a virtual IP. */
+/** A database under Holdfast, by default PostgreSQL, configured as in its example, with fencing and without a virtual IP. */
 export class HoldfastCluster implements ManagedCluster {
   readonly name = 'Holdfast';
-  readonly #databases = new DatabaseCluster(holdfastPostgres);
-  readonly #cluster = this.#databases.cluster;
-  readonly network = this.#cluster.network;
-  readonly nodes = this.#cluster.machines;
+  readonly #database: ReplicatedDatabase;
+  readonly #databases: DatabaseCluster;
+  readonly #cluster: NamespaceCluster;
+  readonly network: NamespaceCluster['network'];
+  readonly nodes: NamespaceCluster['machines'];
   readonly #detectionTimeoutMs: number | undefined;
 
   /** @param detectionTimeoutMs undefined for the timing of a new cluster */
-  constructor(detectionTimeoutMs?: number) {
+  constructor(detectionTimeoutMs?: number, database = holdfastPostgres) {
+    this.#database = database;
+    this.#databases = new DatabaseCluster(database);
+    this.#cluster = this.#databases.cluster;
+    this.network = this.#cluster.network;
+    this.nodes = this.#cluster.machines;
     this.#detectionTimeoutMs = detectionTimeoutMs;
   }
 
@@ -34,9 +41,9 @@ export class HoldfastCluster implements ManagedCluster {
         ? SHIPPED_TIMING
         : { ...NO_TOLERANCE, detectionTimeoutMs, heartbeatIntervalMs: Math.floor(detectionTimeoutMs / 5) },
     );
-    await holdfastPostgres.prepare(this.#cluster);
+    await this.#database.prepare(this.#cluster);
     // Patroni moves no virtual IP, and the client needs none because it finds the primary by itself.
-    const statements = `${baseConfiguration(this.#cluster)}${holdfastPostgres.configuration}`.split('\n');
+    const statements = `${baseConfiguration(this.#cluster)}${this.#database.configuration}`.split('\n');
     await this.#cluster.configure(statements.filter((each) => !/\bvip\b/.test(each)).join('\n'));
     this.#cluster.observer?.stop();
   }

@@ -1,21 +1,29 @@
 /**
- * Measures the CPU time of idle PostgreSQL nodes under Holdfast and under Patroni with etcd.
+ * Measures the CPU time of idle PostgreSQL nodes under Holdfast and under Patroni with etcd. `--only` also selects
+ * the other databases under Holdfast.
  *
- *   node --conditions=source test/bench/patroni/measure-idle.ts [--seconds 120] [--only holdfast|patroni]
+ *   node --conditions=source test/bench/patroni/measure-idle.ts [--seconds 120] [--only mysql|mariadb|mongodb|...]
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { holdfastMariadb } from '../../cluster/databases/fixtures/holdfast-mariadb.ts';
+import { holdfastMysql } from '../../cluster/databases/fixtures/holdfast-mysql.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { HoldfastCluster } from './holdfast-cluster.ts';
+import { MongodbCluster } from './idle-mongodb.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 import { PatroniCluster } from './patroni-cluster.ts';
 
 const { values } = parseArgs({
   options: { seconds: { type: 'string', default: '120' }, only: { type: 'string' } },
 });
-const CLUSTERS: Record<string, () => ManagedCluster> = {
+type IdleCluster = Pick<ManagedCluster, 'name' | 'nodes' | 'open' | 'close' | 'readyPrimary' | 'logs'>;
+const CLUSTERS: Record<string, () => IdleCluster> = {
   holdfast: () => new HoldfastCluster(),
   patroni: () => new PatroniCluster(),
+  mysql: () => new HoldfastCluster(undefined, holdfastMysql),
+  mariadb: () => new HoldfastCluster(undefined, holdfastMariadb),
+  mongodb: () => new MongodbCluster(),
 };
 const PARTS = ['daemon or etcd', 'agents or Patroni', 'server'] as const;
 /** The unit of the times in /proc. */
@@ -32,13 +40,13 @@ async function cpuSeconds(node: Machine): Promise<number[]> {
   for (const [, name, rest = ''] of (await node.exec('sh', '-c', list)).matchAll(/^\d+ \((.*?)\) (.*)$/gm)) {
     const times = rest.split(' ').slice(11, 15).map(Number);
     const isDaemon = name === 'etcd' || (/holdfastd/.test(rest) && !/spawner/.test(rest));
-    const part = name === 'postgres' ? 2 : isDaemon ? 0 : 1;
+    const part = /^(postgres|mysqld|mariadbd|mongod)$/.test(name ?? '') ? 2 : isDaemon ? 0 : 1;
     seconds[part]! += times.reduce((sum, each) => sum + each, 0) / TICKS_PER_SECOND;
   }
   return seconds;
 }
 
-async function awaitPrimary(cluster: ManagedCluster): Promise<Machine> {
+async function awaitPrimary(cluster: IdleCluster): Promise<Machine> {
   for (const endMs = performance.now() + READY_MS; performance.now() < endMs; await sleep(3000)) {
     const primary = await cluster.readyPrimary().catch(() => undefined);
     if (primary) return primary;
@@ -48,7 +56,7 @@ async function awaitPrimary(cluster: ManagedCluster): Promise<Machine> {
 
 console.log(`Percent of one core\n\n| | ${PARTS.join(' | ')} | total |\n|---|---:|---:|---:|---:|`);
 for (const [name, create] of Object.entries(CLUSTERS)) {
-  if ((values.only ?? name) !== name) continue;
+  if (!(values.only?.split(',') ?? ['holdfast', 'patroni']).includes(name)) continue;
   const cluster = create();
   try {
     await cluster.open();

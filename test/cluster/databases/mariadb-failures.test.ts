@@ -50,11 +50,9 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     for (const { name } of cluster.machines) expect(await sql(name, 'select value from old.kept')).toBe('7');
   });
 
-  test('names the anonymous account that locks out the replication user', async () => {
+  test('lets the replication user in despite an anonymous account', async () => {
     const status = () => cluster.machine('m1').holdfast('db status || true');
-    const remedy = "drop the anonymous account ''@'m1'";
-    await until('the warning', 30_000, async () => (await status()).includes(remedy));
-    await sql('m1', "drop user ''@'m1'");
+    expect(await sql('m1', "select count(*) from mysql.user where user = '' and host = 'm1'")).toBe('1');
     await until('a protected primary', 90_000, async () => {
       const text = await status();
       if (text.includes('denies access') || !text.includes('any one of m1, m2, m3')) throw new Error(text);

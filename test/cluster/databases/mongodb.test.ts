@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { randomBytes } from 'node:crypto';
-import { chownSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { MONGODB_DIRECTORY } from '../../../resource-agents/test/installed-mongodb.ts';
@@ -232,15 +232,12 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
         expect(Math.min(second - first, third - second)).toBeGreaterThan(3000);
         for (const machine of cluster.machines) renameSync(dataOf(machine), `${dataOf(machine)}.away`);
         await holdfast('resource start mongo --wait 0');
-        await prints(
-          'db status',
-          /(uninitiated - the server is waiting for a member that has the replica set data.*){3}/,
-        );
+        await prints('db status', /(lacks the data of the replica set, and there is no primary.*){3}/);
         await pause(7000);
-        await prints('db status', /(uninitiated.*){3}/);
-        await stopAll();
+        await prints('db status', /(no primary to copy it from.*){3}/);
+        await holdfast('resource stop mongo --wait 1min');
         for (const machine of cluster.machines) {
-          rmSync(dataOf(machine), { recursive: true });
+          expect(existsSync(dataOf(machine))).toBe(false);
           renameSync(`${dataOf(machine)}.away`, dataOf(machine));
         }
         // Without the record, the set is an existing one that the cluster adopts.
@@ -279,7 +276,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     await stopAll();
     for (const machine of cluster.machines) rmSync(dataOf(machine), { recursive: true });
     await holdfast('resource start mongo --wait 0');
-    await prints('db status', /(the server is waiting for a member that has the replica set data.*){3}/);
+    await prints('db status', /(lacks the data of the replica set, and there is no primary.*){3}/);
     // From here on, the monitors of all three nodes race to initiate the set.
     await holdfast('configure delete replication-of-mongo');
     await awaitHealthy();

@@ -21,6 +21,9 @@ export interface HostedResponse {
 /** First argument that starts an agent in hosted mode. Agents that support it declare `hosted="1"`. */
 export const HOST_ACTION = 'host';
 
+/** The code with which a long-lived process leaves an action to a separate one, before it has changed anything. */
+export const HOST_DECLINED_CODE = 76;
+
 /**
  * First argument that starts an agent in advance. The agent loads its code and writes a newline to standard output. It
  * then reads one `PrestartedAction` as JSON from standard input and runs it. Agents that support this mode declare

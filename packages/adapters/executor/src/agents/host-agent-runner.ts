@@ -196,6 +196,7 @@ export class HostAgentRunner implements AgentRunner {
     const keepsHost = ADDRESS_ACTIONS.has(run.operation) || isUrgentAddressChange(run);
     const reuse = {
       hosted: keepsHost || this.#isHosted(run),
+      prefersHost: this.#isDatabase(run),
       keepsHost,
       prestarted: keepsHost ? 0 : this.#prestartCount(run),
     };
@@ -288,6 +289,11 @@ export class HostAgentRunner implements AgentRunner {
     return this.#options.metadata.of(run)?.holdfast?.hosted === true;
   }
 
+  /** A database's agent is slow to load, is monitored every few seconds, and publishes what its monitors find. */
+  #isDatabase(run: AgentRun): boolean {
+    return this.#prestartCount(run) > 1 || (run.provider === 'holdfast' && run.type === 'mongodb');
+  }
+
   /** Returns how many processes to keep started. The recovery of a promoted instance takes several operations. */
   #prestartCount(run: AgentRun): number {
     if (!PRESTARTED_OPERATIONS.includes(run.operation) || run.attributes.trace_ra !== undefined) return 0;
@@ -321,6 +327,7 @@ export class HostAgentRunner implements AgentRunner {
    * if the agent declares a pid file and its monitors have no side effects.
    */
   #exitMeansStopped(run: AgentRun): boolean {
+    if (this.#isDatabase(run)) return false;
     return this.#isHosted(run) && this.#options.metadata.of(run)?.holdfast?.pidFile !== undefined;
   }
 

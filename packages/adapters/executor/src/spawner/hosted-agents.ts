@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import type { HostedResponse } from '@holdfast/model';
+import { HOST_DECLINED_CODE, type HostedResponse } from '@holdfast/model';
 import { AgentHost } from './agent-host.ts';
 import { BoundedOutput } from './bounded-output.ts';
 import {
@@ -76,17 +76,17 @@ export class HostedAgents {
     const responseMs = request.keepsHost
       ? Math.min(URGENT_RESPONSE_TIMEOUT_MS, request.timeoutMs / 2)
       : Math.min(RESPONSE_TIMEOUT_MS, request.timeoutMs / 5);
-    const fork = (spentMs: number) =>
+    const fork = (spentMs: number, isDeclined = false) =>
       this.#options.fork({ ...request, timeoutMs: request.timeoutMs - spentMs }, (report) => {
         const { code, execTimeMs } = report;
-        if (code === undefined || execTimeMs > responseMs) this.#slowResources.add(resource);
+        if (code === undefined || (execTimeMs > responseMs && !isDeclined)) this.#slowResources.add(resource);
         else this.#slowResources.delete(resource);
         onDone({ ...report, execTimeMs: execTimeMs + spentMs });
       });
     // A slow separate process, as at boot, is no reason to make a failover wait for another one.
     const isHosted =
       request.keepsHost ||
-      ((isPromotable(request) || this.#isWorthwhile(request.file)) && !this.#slowResources.has(resource));
+      ((request.prefersHost || this.#isWorthwhile(request.file)) && !this.#slowResources.has(resource));
     const host = isHosted ? this.#hostOf(request) : undefined;
     if (host === undefined) return fork(0);
 
@@ -96,7 +96,8 @@ export class HostedAgents {
     const settle = (response: HostedResponse | undefined) => {
       clearTimeout(timer);
       const tookMs = Math.round(performance.now() - startMs);
-      if (response === undefined) fallback = fork(tookMs);
+      const isDeclined = response?.code === HOST_DECLINED_CODE;
+      if (response === undefined || isDeclined) fallback = fork(tookMs, isDeclined);
       else onDone(reportOf(request, response, tookMs));
     };
     const timer = setTimeout(() => {
@@ -156,11 +157,6 @@ export class HostedAgents {
     this.#hosts.set(file, { process, version, startedAtMs: now });
     return undefined;
   }
-}
-
-/** A database's agent is slow to load and is monitored every few seconds, so its process always pays off. */
-export function isPromotable({ prestarted = 0 }: SpawnRequest): boolean {
-  return prestarted > 1;
 }
 
 const EMPTY = { type: 'done', execTimeMs: 0, stdout: '', stderr: '' } as const;

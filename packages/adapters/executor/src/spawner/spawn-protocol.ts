@@ -18,6 +18,8 @@ export interface SpawnRequest {
   readonly cwd?: string;
   /** Whether a long-lived process of this agent may serve the request. */
   readonly hosted?: boolean;
+  /** Whether that process pays off even for a single resource. */
+  readonly prefersHost?: boolean;
   /** Whether that process is kept from now on, however rarely it is used. */
   readonly keepsHost?: boolean;
   /** How many processes of this agent to keep started, one of which may run the request. Absent or 0: none. */

@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { BACKGROUND_EXIT } from '@holdfast/model';
 import { AddressWatcher } from './address-watcher.ts';
 import { restorePriority } from './cpu-priority.ts';
-import { HostedAgents, isPromotable, type RunningOperation } from './hosted-agents.ts';
+import { HostedAgents, type RunningOperation } from './hosted-agents.ts';
 import { closeInheritedDescriptors } from './inherited-descriptors.ts';
 import { LineSplitter } from './line-splitter.ts';
 import { limitLogs } from './log-limit.ts';
@@ -114,8 +114,8 @@ function handle(frame: ToSpawner): void {
         return;
       }
       // A hosted monitor takes no prestarted process, but the failover that it may cause needs them.
-      if (frame.hosted && isPromotable(frame))
-        prestarted?.keep({ file: frame.file, count: frame.prestarted ?? 0, mark: frame.mark });
+      if (frame.hosted && frame.prefersHost && frame.prestarted)
+        prestarted?.keep({ file: frame.file, count: frame.prestarted, mark: frame.mark });
       const own = frame.prestarted && frame.args[0] === 'notify' ? notify : fork;
       const run = frame.hosted && hosted ? hosted.run.bind(hosted) : own;
       running.set(

@@ -1,0 +1,32 @@
+import { existsSync } from 'node:fs';
+import type { ReplicationBoard } from '@holdfast/agent-sdk';
+import { diskFullReason } from '../database/disk-space.ts';
+import { dataEntries } from '../database/set-aside.ts';
+import { hasDatabase } from './data-directory.ts';
+import type { Context } from './flavor.ts';
+import { binaryLogIndex, forgetParts, missingFilesReason } from './missing-files.ts';
+import { hasSpaceToStart, readVerbatimOptions } from './server.ts';
+import { volumesOf } from './volumes.ts';
+
+/**
+ * Returns why the server must not start now. Without a replication record, the data is new, adopted or restored, and is
+ * taken as it is. @throws AgentError
+ */
+export async function findStartObstacle(
+  context: Context,
+  board: ReplicationBoard,
+  { hasPrimary }: { readonly hasPrimary: boolean },
+): Promise<string | undefined> {
+  const { datadir } = context.parameters;
+  if (!hasSpaceToStart(context)) return diskFullReason(...volumesOf(context));
+  if (!(await board.readRecord())) return void forgetParts(context);
+  const options = await readVerbatimOptions(context);
+  if (hasDatabase(context)) return missingFilesReason(context, options);
+  // A new database would write to those logs, and lend its GTIDs to the old one once that is mounted again.
+  const index = dataEntries(datadir).length === 0 ? binaryLogIndex(context, options) : undefined;
+  if (index !== undefined && existsSync(index))
+    return `${datadir} is empty, although ${index} exists: mount its volume, or run \`holdfast db reinit\``;
+  return hasPrimary
+    ? undefined
+    : `${datadir} has no data, and there is no primary to copy it from: mount its volume`;
+}
