@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
 import { run } from '../../../harness/run-command.ts';
 import { pause, until } from '../../../harness/timing.ts';
-import { LASTING_MS, type Subject, type Volume } from './subject.ts';
+import type { Subject, Volume } from './subject.ts';
 import { type Cell, STEP_MS, type Trial } from './trial.ts';
 
 export type Role = 'primary' | 'replica';
@@ -21,6 +21,8 @@ export type Role = 'primary' | 'replica';
 export const PROMOTION_MS = 20_000;
 /** Several monitors, in which an agent would begin a rewind or a rebuild. */
 const REACTION_MS = 10_000;
+/** Twice the timeout of a monitor. A shorter recovery of PostgreSQL causes no warning. */
+const SLOW_START_MS = 60_000;
 
 function nodeOf({ primary, replicas: [replica] }: Trial, role: Role): Machine {
   return role === 'primary' ? primary : replica;
@@ -166,7 +168,7 @@ export function slowStart(scope: 'a replica' | 'all nodes', hold: typeof holdSer
       for (const node of affected) cluster.cluster.atNextBoot.set(node, () => hold(trial, node, gate));
       await Promise.all(affected.map((node) => cluster.cluster.restorePower(node)));
       await until('the slow start', STEP_MS, () => existsSync(join(gate, 'taken')));
-      await Promise.all([pause(LASTING_MS), cluster.awaitCommit(STEP_MS)]);
+      await Promise.all([pause(SLOW_START_MS), cluster.awaitCommit(STEP_MS)]);
       await trial.judgeStatus();
     } finally {
       rmSync(gate, { recursive: true });

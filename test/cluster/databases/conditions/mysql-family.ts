@@ -34,7 +34,7 @@ const refusedLogin: Cell = async (trial) => {
     for (const id of sessions.match(/\d+/g) ?? []) await asDba(node, `kill ${id}`).catch(() => undefined);
   }
   await pause(NOTICE_MS);
-  await trial.judgeStatus(/locked/);
+  await trial.judgeStatus(/denies access/);
   await asDba(primary, 'alter user root@localhost account unlock; drop user dba@localhost');
 };
 

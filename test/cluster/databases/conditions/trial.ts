@@ -111,6 +111,14 @@ export class Trial {
     if (nodes.includes(this.primary)) this.endPrimary();
     this.log(`power off: ${nodes.map(({ name }) => name).join(', ')}`);
     await Promise.all(nodes.map((node) => this.cluster.cluster.losePower(node)));
+    if (this.nodes.filter(({ poweredOn }) => poweredOn).length < 2) return;
+    // A node that boots before it is fenced would be reset in the middle of the condition.
+    await until('the fencing', STEP_MS, async () => {
+      const status = await this.cluster.cluster.status();
+      return status.nodes.some(
+        ({ name, state }) => name === nodes[0]?.name && ['fenced', 'offline'].includes(state),
+      );
+    });
   }
 
   /** Powers nodes on, and waits until the agent has started its instance on each of them, or has failed to. */
