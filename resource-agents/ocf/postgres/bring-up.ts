@@ -15,7 +15,7 @@ import { finishSetAside, setAside } from '../../shared/database/set-aside.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { reloadedContext, saveParameters } from '../../shared/processes/background-context.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
-import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
+import { changeSettings } from './auto-conf.ts';
 import {
   type ClusterView,
   connectionTo,
@@ -38,7 +38,7 @@ import {
 import { type Context, PARAMETERS } from './parameters.ts';
 import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-standby.ts';
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
-import { unfinishedRecoveryReason } from './recovery-target.ts';
+import { recoverySettings, unfinishedRecoveryReason } from './recovery-target.ts';
 import { checkRebuild, PostponedError } from './rehearsal-facts.ts';
 import { missingOnPrimary, prepareForRewind, requireRewindPrivileges } from './remote-primary.ts';
 import {
@@ -396,7 +396,7 @@ function followWhileDown(context: Context, view: ClusterView, present: string): 
 /** Configures the data directory as a standby that has no upstream yet and can be rewound. */
 function markAsStandby(context: Context): void {
   becomeStandby(context.parameters.pgdata);
-  changeSettings(context, RECOVERY_SETTINGS);
+  changeSettings(context, recoverySettings(context));
 }
 
 function failurePath({ runFolder, instance }: Context): string {

@@ -17,6 +17,11 @@ export async function hangingCommits(
   context: Context,
   before: ServerStatus,
 ): Promise<{ readonly reason: string; readonly needsSwitchover: boolean } | undefined> {
+  if (before.isReadOnly)
+    return {
+      reason: 'default_transaction_read_only is on: turn it off to accept writes',
+      needsSwitchover: false,
+    };
   const now = before.commitWaits ? await sleep(CONFIRM_MS).then(() => readServerStatus(context)) : before;
   const events = (now.commitWaits ?? [])
     .filter(({ xid, event }) => before.commitWaits?.some((each) => each.xid === xid && each.event === event))

@@ -15,7 +15,7 @@ import { identityOf, programDirectory } from '../../shared/database/server-progr
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { saveParameters } from '../../shared/processes/background-context.ts';
 import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
-import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
+import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, publishReport, readClusterView, standbyName } from './cluster-view.ts';
 import { readControl, shutdownId } from './data-files.ts';
@@ -25,6 +25,7 @@ import { type Context, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
 import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
+import { recoverySettings } from './recovery-target.ts';
 import { rehearseIfDue } from './rehearsal-facts.ts';
 import { honorReinitRequest } from './reinit.ts';
 import { becomeStandby, isStandby, readServerStatus, refusalIn, type ServerStatus } from './server-status.ts';
@@ -272,7 +273,7 @@ async function reportCleanShutdown(context: Context, isArchiving: boolean): Prom
   await board.report({ ...stopped.report, cutAt: present?.revision ?? 0, ...verified });
   // Mark it as a standby now, in case the rest of the demotion is interrupted.
   becomeStandby(pgdata);
-  changeSettings(context, RECOVERY_SETTINGS);
+  changeSettings(context, recoverySettings(context));
 }
 
 /** Runs work that uses the cluster, and only logs errors: an unavailable cluster is not a database failure. */

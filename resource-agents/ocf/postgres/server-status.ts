@@ -83,6 +83,8 @@ export interface ServerStatus extends Durability {
   readonly sessions: { readonly all: number; readonly open: number; readonly oldestSeconds: number | null };
   /** Whether the last attempt to archive a WAL file has failed. */
   readonly isArchiveFailing: boolean;
+  /** Whether `default_transaction_read_only` is on for the server, and no role or database overrides it. */
+  readonly isReadOnly: boolean;
   /** `update_process_title`. */
   readonly hasTitles: boolean;
 }
@@ -116,6 +118,10 @@ select json_build_object(
   'slots', (${SLOT_STATUS_QUERY}),
   'checkpointTimeline', (select timeline_id from pg_control_checkpoint()),
   'listen', current_setting('listen_addresses'),
+  'isReadOnly', exists (select from pg_settings where name = 'default_transaction_read_only' and setting = 'on'
+      and source in ('configuration file', 'command line'))
+    and not exists (select from pg_db_role_setting, unnest(setconfig) item
+      where item like 'default_transaction_read_only=%'),
   'hasTitles', current_setting('update_process_title')::boolean,
   'sessions', (select json_build_object('all', count(*), 'open', count(xact_start),
     'oldestSeconds', round(extract(epoch from now() - min(xact_start)))) from pg_stat_activity

@@ -2,12 +2,13 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
-import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
+import { changeSettings } from './auto-conf.ts';
 import { addressOf, type ClusterView, slotsOf } from './cluster-view.ts';
 import { type ControlData, readControl, scanWal, shutdownId } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { initialStandbyNames } from './reconcile-primary.ts';
 import { SCORE, SCORE_DELAY_MS, scoreForStorage } from './reconcile-standby.ts';
+import { recoverySettings } from './recovery-target.ts';
 import { endOfServerLog, fatalErrorInLog } from './server-log.ts';
 import { answersQueries, logOf, startServer } from './start-server.ts';
 import { formatPosition, newestTimelineStart, walPosition } from './wal-position.ts';
@@ -104,7 +105,7 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
       'another instance was promoted at the same time, or the replication record was changed',
     );
   changeSettings(context, {
-    ...RECOVERY_SETTINGS,
+    ...recoverySettings(context),
     synchronous_standby_names: initialStandbyNames(context, view.reports),
   });
   for (const signal of ['standby.signal', 'recovery.signal']) rmSync(join(pgdata, signal), { force: true });

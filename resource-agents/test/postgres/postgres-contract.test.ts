@@ -330,12 +330,16 @@ describe.skipIf(isMissing(needs, 'the contract of PostgreSQL'))(
         `cp -p ${n1.pgdata}/pg_wal/0* ${n2.pgdata}/pg_wal; mv ${n2.pgdata}/standby.signal ${n2.pgdata}/recovery.signal`,
       );
       appendFileSync(
-        join(n2.pgdata, 'postgresql.auto.conf'),
+        join(n2.pgdata, 'postgresql.conf'),
         "restore_command = 'false'\nrecovery_target_name = 'before'\n",
       );
-      sh(
-        `sed -i '/^recovery_target[a-z_]* = ..$/d' ${n2.pgdata}/postgresql.auto.conf; rm ${cluster('record')}`,
-      );
+      sh(`rm ${cluster('record')}`);
+      // Version 0.12.0 has left such lines in all backups.
+      appendFileSync(join(n2.pgdata, 'postgresql.auto.conf'), "recovery_target_name = ''\n");
+      await run(n2, 'start');
+      await troubleOf(n2).toContain('postgresql.auto.conf overrides recovery_target_name');
+      await run(n2, 'stop');
+      sh(`sed -i '$d' ${n2.pgdata}/postgresql.auto.conf`);
       await run(n2, 'start');
       await troubleOf(n2).toContain('the recovery to recovery_target_name is not finished');
       await run(n2, 'stop');
