@@ -4,6 +4,7 @@ import { type replication, unlessAbsent } from '@holdfast/agent-sdk';
 import { replaceFileSync } from '@holdfast/store/files';
 import { FOREIGN_ENTRIES } from '../database/set-aside.ts';
 import type { Context, SqlClient } from './flavor.ts';
+import { claimLogs } from './log-owner.ts';
 import { optionValue } from './server.ts';
 import { DIRECTORY_OPTIONS } from './volumes.ts';
 
@@ -33,6 +34,8 @@ export function binaryLogIndex(context: Context, options: string): string | unde
 export async function rememberParts(context: Context, sql: SqlClient, options: string): Promise<void> {
   const { datadir } = context.parameters;
   if (!existsSync(join(datadir, 'mysql'))) return;
+  const index = binaryLogIndex(context, options);
+  if (index !== undefined && isPresent(index) && isElsewhere(datadir, index)) claimLogs(context, index);
   const { directories = '' } = await sql.query(`
     select coalesce(group_concat(distinct hex(left(path, char_length(path) - locate('/', reverse(path))))), '') as directories
     from ${context.flavor.statements.tablespaceTable} where path like '%/%'`);

@@ -6,6 +6,7 @@ import { dataEntries, setAside } from '../database/set-aside.ts';
 import { makeEmptyDatabase } from './data-directory.ts';
 import { type Context, runFile } from './flavor.ts';
 import { compareWithPrimary, isAnotherDatabase } from './lineage.ts';
+import { releaseLogs } from './log-owner.ts';
 import { binaryLogIndex } from './missing-files.ts';
 import { findRebuildProblem } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
@@ -86,8 +87,10 @@ export async function setAsideBinaryLogs(context: Context): Promise<void> {
   const options = await readVerbatimOptions(context);
   const log = optionValue(context, options, 'log_bin');
   const { dir, name } = parse(resolve(context.parameters.datadir, log ?? ''));
-  for (const path of [binaryLogIndex(context, options), log && join(dir, `${name}.state`)])
+  const index = binaryLogIndex(context, options);
+  for (const path of [index, log && join(dir, `${name}.state`)])
     if (path && existsSync(path)) renameSync(path, `${path}.aside-${Date.now()}`);
+  releaseLogs(index);
 }
 
 /** Records how many transactions were lost in the failover that replaced this node as primary. */

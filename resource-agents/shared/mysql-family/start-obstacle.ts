@@ -4,6 +4,7 @@ import { diskFullReason } from '../database/disk-space.ts';
 import { dataEntries } from '../database/set-aside.ts';
 import { hasDatabase } from './data-directory.ts';
 import type { Context } from './flavor.ts';
+import { foreignLogsReason, releaseLogs } from './log-owner.ts';
 import { binaryLogIndex, forgetParts, missingFilesReason } from './missing-files.ts';
 import { hasSpaceToStart, readVerbatimOptions } from './server.ts';
 import { volumesOf } from './volumes.ts';
@@ -19,12 +20,15 @@ export async function findStartObstacle(
 ): Promise<string | undefined> {
   const { datadir } = context.parameters;
   if (!hasSpaceToStart(context)) return diskFullReason(...volumesOf(context));
-  if (!(await board.readRecord())) return void forgetParts(context);
   const options = await readVerbatimOptions(context);
-  if (hasDatabase(context)) return missingFilesReason(context, options);
+  const index = binaryLogIndex(context, options);
+  if (!(await board.readRecord())) {
+    releaseLogs(index);
+    return void forgetParts(context);
+  }
+  if (hasDatabase(context)) return missingFilesReason(context, options) ?? foreignLogsReason(context, index);
   // A new database would write to those logs, and lend its GTIDs to the old one once that is mounted again.
-  const index = dataEntries(datadir).length === 0 ? binaryLogIndex(context, options) : undefined;
-  if (index !== undefined && existsSync(index))
+  if (index !== undefined && dataEntries(datadir).length === 0 && existsSync(index))
     return `${datadir} is empty, although ${index} exists: mount its volume, or run \`holdfast db reinit\``;
   return hasPrimary
     ? undefined
