@@ -6,7 +6,7 @@ import { initiateIfSafe } from './initiate.ts';
 import { InitiationRecord } from './initiation-record.ts';
 import { type MemberReport, nonMemberReport, readMember, UNINITIATED } from './member-report.ts';
 import type { Context } from './parameters.ts';
-import { deferralOf, endStart, isRecovering, serverPid, startServer } from './server.ts';
+import { deferralOf, endStart, isRecovering, serverPid, startFailure, startServer } from './server.ts';
 
 /**
  * Checks the server and publishes its report. Only a server that is gone or hung has failed. A restart would not
@@ -27,6 +27,9 @@ export async function monitor(context: Context): Promise<AgentState> {
   }
   if (serverPid(context) === undefined) {
     if (context.operation !== 'start') await withCluster(context, () => board.withdraw());
+    // The start has returned during the recovery, so only a monitor can report why that has failed.
+    if (isRecovering(context) && context.operation === 'monitor' && !context.isProbe)
+      throw await startFailure(context);
     return 'stopped';
   }
   if (context.operation === 'stop') return 'running';

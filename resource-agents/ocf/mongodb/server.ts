@@ -55,24 +55,38 @@ export async function startServer(context: Context): Promise<void> {
   if ('obstacle' in decision) return writeRunFile(phaseFile(context), decision.obstacle);
   leaveHostProcess();
   writeRunFile(phaseFile(context), RECOVERING);
-  const { dbpath, user } = context.parameters;
+  const { user } = context.parameters;
   const identity = process.getuid?.() === 0 ? await identityOfUser(user) : {};
   prepareDirectory(context, identity, decision.isJoining);
-  const logFile = context.parameters.logfile ?? `${dbpath.replace(/\/+$/, '')}.log`;
-  const logStart = statSync(logFile, { throwIfNoEntry: false })?.size ?? 0;
+  const logFile = logOf(context);
+  writeRunFile(logStartFile(context), String(statSync(logFile, { throwIfNoEntry: false })?.size ?? 0));
   const server = new SupervisedProcess(context);
   const command = { command: mongodPath(context), args: serverArguments(context), cwd: '/' };
   await server.start({ ...command, env: context.environment, logFile, ...identity });
   const hasAnswered = await context.waitUntil(
     async () => {
       const error = await ping(context);
-      if (server.find() === undefined)
-        throw new AgentError(`mongod exited: ${await lastError(logFile, logStart)}; see ${logFile}`);
+      if (server.find() === undefined) throw await startFailure(context);
       return !isSilence(error);
     },
     Math.min(START_WAIT_MS, context.remainingMs / 3),
   );
   if (hasAnswered) endStart(context);
+}
+
+/** Returns the error for a server that has exited before it answered. */
+export async function startFailure(context: Context): Promise<AgentError> {
+  const reason = await lastError(logOf(context), Number(readIfPresent(logStartFile(context)) ?? 0));
+  return new AgentError(`mongod exited: ${reason}; see ${logOf(context)}`);
+}
+
+function logOf({ parameters }: Context): string {
+  return parameters.logfile ?? `${parameters.dbpath.replace(/\/+$/, '')}.log`;
+}
+
+/** This file has the size of the log before the last start. */
+function logStartFile({ runFolder, instance }: Context): string {
+  return join(runFolder, `mongodb-${instance}.log-start`);
 }
 
 /** Stops mongod. On SIGTERM a primary waits for a secondary to catch up, and hands over to it. */
