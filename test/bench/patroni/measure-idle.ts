@@ -21,7 +21,7 @@ const PARTS = ['daemon or etcd', 'agents or Patroni', 'server'] as const;
 /** The unit of the times in /proc. */
 const TICKS_PER_SECOND = 100;
 /** The first monitors after a start do more work, and run code that is not compiled yet. */
-const WARM_UP_MS = 90_000;
+const WARM_UP_MS = 30_000;
 const READY_MS = 300_000;
 
 /** Returns the CPU seconds of each part. A process that has exited counts for the parent that has reaped it. */

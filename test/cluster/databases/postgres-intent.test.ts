@@ -91,9 +91,6 @@ describe.skipIf(reason)('planned work on PostgreSQL', () => {
     await run('resource start one --wait 2min');
     await run('resource stop one --wait 2min');
     for (const each of cluster.machines) await each.exec('rm', '-rf', '/run/one');
-    await run('resource start one');
-    await until('the refusal', 60_000, async () =>
-      /has no data, although it had some/.test(await run('status')),
-    );
+    await expect(run('resource start one --wait 1min')).rejects.toThrow('has no data, although it had some');
   });
 });
