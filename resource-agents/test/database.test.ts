@@ -88,7 +88,8 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
     const start = `setpriv --reuid=postgres --regid=postgres --clear-groups ${PROGRAMS}/pg_ctl start -D ${pgdata} -l ${pgdata}/log`;
     // The new root has the host's directories, and other data at the same path.
     sh(`unshare -m sh -c 'set -e; mount -t tmpfs none ${root}; cd ${root}
-      for each in /bin /lib /lib64 /usr /etc /dev; do [ ! -e $each ] || { mkdir .$each; mount --rbind $each .$each; }; done
+      for each in /bin /lib /lib64 /usr /etc /dev; do
+        [ ! -e $each ] || { mkdir .$each; mount --rbind $each .$each; }; done
       mkdir -p .${pgdata}; mount --bind ${own} .${pgdata}
       chroot . ${start} -o "-k ${pgdata} -c listen_addresses="'`);
     onTestFinished(() => void sh(`kill -QUIT $(head -1 ${own}/postmaster.pid) || true`));

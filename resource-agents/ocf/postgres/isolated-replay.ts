@@ -23,7 +23,8 @@ const SETTINGS = [
 
 /**
  * Lets a standby that may have diverged replay its WAL where no client sees it, and shuts it down. Returns the damage
- * that has kept it from reaching the end, which its control file otherwise shows. @throws AgentError for any other cause
+ * that has kept it from reaching the end, which its control file otherwise shows.
+ * @throws AgentError for any other cause
  * @param timeline confines the replay to this timeline, and to the local WAL
  */
 export async function replayInIsolation(context: Context, timeline?: number): Promise<Damage | undefined> {

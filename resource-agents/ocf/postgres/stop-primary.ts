@@ -10,7 +10,8 @@ const QUERY_MS = 1000;
 
 /**
  * Stops a primary without waiting `wal_sender_timeout` for consumers of WAL other than the cluster's standbys. Those
- * that use the virtual IP can no longer answer, because it has already stopped. Returns true if the server is still archiving.
+ * that use the virtual IP can no longer answer, because it has already stopped.
+ * Returns true if the server is still archiving.
  */
 export async function stopPrimary(context: Context): Promise<boolean> {
   const rows = await query(context, 'select pid, application_name from pg_stat_replication', QUERY_MS).catch(

@@ -8,7 +8,7 @@ import type { Context } from './parameters.ts';
 
 const POLL_MS = 1000;
 
-/** Lets a demoted primary archive its last WAL while the next one serves the clients. A standby would not archive it. */
+/** Lets a demoted primary archive its last WAL while the next one serves the clients. A standby would not do so. */
 export async function finishArchiving(context: Context): Promise<void> {
   const { pgdata } = context.parameters;
   if (postmasterPid(pgdata) === undefined || !(await waitsOnlyForArchiver(context))) return;

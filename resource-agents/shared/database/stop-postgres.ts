@@ -46,8 +46,8 @@ export async function stopPostgres(context: ServerContext, timeoutMs = context.r
 }
 
 /**
- * Stops the server like `stopPostgres`, but returns true as soon as nothing but archiving is left to do. The server then
- * exits by itself, and the caller must see to it that it does.
+ * Stops the server like `stopPostgres`, but returns true as soon as nothing but archiving is left to do. The server
+ * then exits by itself, and the caller must see to it that it does.
  */
 export async function stopExceptArchiver(context: ServerContext): Promise<boolean> {
   const { pgdata } = context.parameters;

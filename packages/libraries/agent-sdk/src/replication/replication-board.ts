@@ -218,7 +218,7 @@ export class ReplicationBoard {
   }
 
   /**
-   * Serves a switchover's request for a checkpoint. A primary that reports `wantsCheckpoint` calls this in each monitor.
+   * Serves a switchover's request for a checkpoint. A primary calls this while it reports `wantsCheckpoint`.
    * @param begin starts a checkpoint without waiting for it, and returns a word that identifies it
    * @param isComplete whether the checkpoint with that word has ended
    */

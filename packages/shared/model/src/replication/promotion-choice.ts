@@ -46,7 +46,7 @@ export type ChoiceRefusal =
 export type ChosenCopy =
   | {
       readonly kind: 'chosen';
-      /** The node with the most data. If it cannot be promoted, a follower must fetch its data and be promoted instead. */
+      /** The node with the most data. If it cannot be promoted, a follower fetches its data and takes its place. */
       readonly node: string;
       /** Other promotable replicas. They have the same data, or can fetch the rest from the chosen replica. */
       readonly followers: readonly string[];
