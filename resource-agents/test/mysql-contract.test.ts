@@ -48,6 +48,11 @@ for (const agent of ['mariadb', 'mysql'] as const) {
           sh(`rmdir ${path} && mv ${path}.away ${path}`);
         };
       };
+      /** InnoDB would abort if it had to write to the file after that has disappeared. */
+      const createOutsideTable = (node: MysqlNode) =>
+        node.queryUnlogged(
+          `create table app.old (a int) data directory = '${node.home}-tables'; flush table app.old for export`,
+        );
       const reinit = async () => {
         const term = /term=(\d+)/.exec(readFileSync(clusterFile('record'), 'utf8'))?.[1];
         sh(
@@ -97,7 +102,7 @@ for (const agent of ['mariadb', 'mysql'] as const) {
       });
 
       test('starts no server without its binary log, its tablespace or its data directory', async () => {
-        replica.queryUnlogged(`create table app.old (a int) data directory = '${replica.home}-tables'`);
+        createOutsideTable(replica);
         await replica.monitor();
         for (const path of [`${replica.home}/logs`, `${replica.home}-tables`, replica.datadir]) {
           expect(await replica.run('stop')).toBe('0');
@@ -121,7 +126,7 @@ for (const agent of ['mariadb', 'mysql'] as const) {
       });
 
       test('rebuilds no replica from a primary that lacks files', async () => {
-        primary.queryUnlogged(`create table app.old (a int) data directory = '${primary.home}-tables'`);
+        createOutsideTable(primary);
         await primary.monitor();
         const mount = unmount(`${primary.home}-tables`);
         expect(await primary.monitor()).toBe('8');

@@ -9,6 +9,8 @@ import { Sql } from './sql.ts';
 
 type ReplicationRecord = replication.ReplicationRecord;
 
+const THREAD_MS = 2000;
+
 /**
  * Returns true if the data is that with which the last primary was demoted. Before the first promotion, the last
  * primary is the server that wrote the data.
@@ -66,7 +68,10 @@ export async function undoEmptyTransactions(
   const wasComplete = hasProof(context, state);
   const empty = (await readLocalTransactions(context)).flatMap(({ gtid, isEmpty }) => (isEmpty ? gtid : []));
   if (!(await context.flavor.undoEmpty?.(context, state, empty))) return state;
-  const now = await context.flavor.readState(sql, `${context.flavor.statements.startApplying};`);
+  await sql.query(context.flavor.statements.startApplying);
+  // The proof must name the new thread, which is listed only a moment later.
+  await context.waitUntil(async () => (await readReplicationState(sql)).threads.sql !== undefined, THREAD_MS);
+  const now = await readReplicationState(sql);
   if (wasComplete && now.threads.io === state.threads.io) recordProof(context, now);
   return now;
 }
