@@ -50,7 +50,10 @@ export async function ensureReplicating(
   const acknowledges = mayAcknowledge && (state.acknowledges || hasProof(context, state));
   if (state.acknowledges === acknowledges) return state;
   await reconnect(sql, acknowledges);
-  return readReplicationState(sql);
+  state = await readReplicationState(sql);
+  // The proof must name the new IO thread, or it would end if the SQL thread stopped before the next monitor.
+  if (hasProof(context, state)) recordProof(context, state);
+  return state;
 }
 
 /**
