@@ -21,7 +21,7 @@ export type Role = 'primary' | 'replica';
 export const PROMOTION_MS = 20_000;
 /** Several monitors, in which an agent would begin a rewind or a rebuild. */
 const REACTION_MS = 10_000;
-/** Twice the timeout of a monitor. A shorter recovery of PostgreSQL causes no warning. */
+/** Twice the timeout of a monitor. A shorter start causes no warning. */
 const SLOW_START_MS = 60_000;
 
 function nodeOf({ primary, replicas: [replica] }: Trial, role: Role): Machine {

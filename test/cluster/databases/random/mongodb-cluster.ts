@@ -96,6 +96,11 @@ export class MongodbCluster extends TestedCluster {
       this.#pending.delete(id);
     });
     await this.queryPrimary(this.engine.schema);
+    // A crash recovery replaces the file of a collection that no checkpoint has, which would look like its destruction.
+    await this.queryPrimary(
+      '{"$db": "app", "insert": "created", "documents": [{}], "writeConcern": {"w": 3, "j": true}}',
+    );
+    for (const node of this.cluster.machines) await this.query(node, '{"fsync": 1}');
   }
 
   override stopClients(): void {
