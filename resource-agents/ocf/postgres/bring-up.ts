@@ -12,6 +12,7 @@ import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { neverPromotedOf, refreshNeverPromoted } from '../../shared/database/never-promoted.ts';
 import { directoryState, isBeingCreated } from '../../shared/database/new-database.ts';
 import { finishSetAside, setAside } from '../../shared/database/set-aside.ts';
+import { LONG_RECOVERY_MS } from '../../shared/database/slow-servers.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { reloadedContext, saveParameters } from '../../shared/processes/background-context.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
@@ -61,8 +62,6 @@ const PAUSE_MS = 300;
 const TAKEOVER_WAIT_MS = 15_000;
 /** A primary that was shut down cleanly stays down for at most this long, waiting to be promoted again. */
 const RESUME_MS = 30_000;
-/** A recovery that takes longer is reported: it may be waiting for WAL that it cannot get. */
-const LONG_RECOVERY_MS = 60_000;
 /** Number of attempts before a failure is reported to the cluster. */
 const ATTEMPTS = 3;
 const RETRY_MS = 5000;

@@ -24,3 +24,6 @@ export async function deferPromotion(board: ReplicationBoard, reason: string): P
   await board.setPromotionScore(undefined);
   throw new AgentError(`the promotion is deferred: ${reason}`, PROMOTION_DEFERRED_EXIT_CODE);
 }
+
+/** A start that takes longer causes a warning, because the instance is no copy to rely on meanwhile. */
+export const LONG_RECOVERY_MS = 60_000;

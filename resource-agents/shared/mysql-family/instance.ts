@@ -5,7 +5,7 @@ import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
 import { neverPromotedOf, refreshNeverPromoted } from '../database/never-promoted.ts';
 import { obstaclesTo } from '../database/rehearsal.ts';
 import { dataEntries, finishSetAside } from '../database/set-aside.ts';
-import { toleranceMs } from '../database/slow-servers.ts';
+import { LONG_RECOVERY_MS, toleranceMs } from '../database/slow-servers.ts';
 import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
@@ -137,7 +137,7 @@ export class Instance {
       const serves = await isServing(context).catch((error: Error) => error);
       if (serves !== true) {
         if (serves) await this.#bestEffort(() => this.#reportDown(warningOf(serves)));
-        else await this.#reportRecovering(recoveringForMs(context) < RECOVERY_MS);
+        else await this.#reportRecovering(recoveringForMs(context));
         return 'running';
       }
       markRecovered(context);
@@ -258,7 +258,7 @@ export class Instance {
       context.parameters.synchronous !== 'off' &&
       hasPrimary &&
       !wasGivenUp(context.nodeName ?? '', await this.board.readRecord());
-    await this.#reportRecovering(true);
+    await this.#reportRecovering(0);
     if (await startServer(context, mayRollBack ? context.flavor.rollbackOptions : [])) await this.#join();
     else {
       context.log('warn', 'the server is not ready yet: another instance may be promoted');
@@ -556,9 +556,12 @@ export class Instance {
     await this.board.report(await describeServer(this.#context, this, state, { ...more, role }));
   }
 
-  async #reportRecovering(isAwaited: boolean): Promise<void> {
+  async #reportRecovering(elapsedMs: number): Promise<void> {
     if (isEmpty(this.#context)) return;
-    const flags = isAwaited ? ({ recovering: true } as const) : { trouble: 'the server is still starting' };
+    const flags = {
+      ...(elapsedMs < RECOVERY_MS && { recovering: true as const }),
+      ...(elapsedMs > LONG_RECOVERY_MS && { trouble: 'the server is still starting' }),
+    };
     await this.#bestEffort(() => this.board.report({ role: 'stopped', atMs: Date.now(), ...flags }));
   }
 
