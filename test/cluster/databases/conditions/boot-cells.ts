@@ -169,7 +169,7 @@ export function slowStart(scope: 'a replica' | 'all nodes', hold: typeof holdSer
       await Promise.all(affected.map((node) => cluster.cluster.restorePower(node)));
       await until('the slow start', STEP_MS, () => existsSync(join(gate, 'taken')));
       await Promise.all([pause(SLOW_START_MS), cluster.awaitCommit(STEP_MS)]);
-      await trial.judgeStatus();
+      await trial.judgeStatus(/still (starting|in recovery)/);
     } finally {
       rmSync(gate, { recursive: true });
     }
