@@ -45,7 +45,7 @@ function phaseFile({ runFolder, instance }: Context): string {
 }
 
 /**
- * Starts mongod if that is safe, and otherwise leaves that to the monitors. A long recovery continues in the background.
+ * Starts mongod if that is safe, or leaves that to the monitors. A long recovery continues in the background.
  * @throws AgentError if the server exits
  */
 export async function startServer(context: Context): Promise<void> {

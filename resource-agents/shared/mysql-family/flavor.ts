@@ -117,7 +117,7 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
     pair: ServerPair<State>,
     gtids: readonly string[],
   ): Promise<ServerPair<State> | undefined>;
-  /** Does the same without a primary, if the server can take such transactions back. Returns false if there are others. */
+  /** Takes such transactions back without a primary, if the server can. Returns false if there are others. */
   undoEmpty?(context: Context, own: State, gtids: readonly string[]): Promise<boolean>;
   /**
    * Returns how many of a node's transactions were left behind by a promotion that is recorded as lossless.

@@ -18,7 +18,7 @@ import { volumesOf } from './volumes.ts';
 
 /** The longest time between two full monitors. */
 const FULL_CHECK_MS = 60_000;
-/** The time after which the login, the configuration file and the constraints are checked, and the report is renewed. */
+/** The time after which the login, the options and the constraints are checked, and the report is renewed. */
 const SESSION_MS = 15_000;
 /** Number of full monitors in a row that must have met the same state. */
 const STEADY_CHECKS = 2;

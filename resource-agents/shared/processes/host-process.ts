@@ -1,7 +1,7 @@
 import { AgentError } from '@holdfast/agent-sdk';
 import { HOST_ACTION, HOST_DECLINED_CODE } from '@holdfast/model';
 
-/** Returns true in the long-lived process of an agent. The daemon kills it, with all that a slow monitor has started. */
+/** Returns true in an agent's long-lived process. The daemon kills it, with all that a slow monitor has started. */
 export function isHostProcess(): boolean {
   return process.argv[2] === HOST_ACTION;
 }

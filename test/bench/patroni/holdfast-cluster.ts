@@ -9,7 +9,7 @@ import { baseConfiguration, type NamespaceCluster } from '../../harness/namespac
 import { NO_TOLERANCE, SHIPPED_TIMING } from '../../harness/timing.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
-/** A database under Holdfast, by default PostgreSQL, configured as in its example, with fencing and without a virtual IP. */
+/** A database under Holdfast, configured as in its example, with fencing and without a virtual IP. */
 export class HoldfastCluster implements ManagedCluster {
   readonly name = 'Holdfast';
   readonly #database: ReplicatedDatabase;
