@@ -1,6 +1,7 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentContext, type Parameters, parameter, unlessAbsent } from '@holdfast/agent-sdk';
+import { replaceFileSync } from '@holdfast/store/files';
 
 /** Returns the context of a process that an action has left running with its environment. */
 export function backgroundContext<P extends Parameters>(
@@ -23,9 +24,7 @@ export function saveParameters(context: AgentContext): void {
   const path = parameterFile(context);
   const given = Object.entries(context.environment).filter(([name]) => PARAMETER.test(name));
   mkdirSync(context.runFolder, { recursive: true });
-  rmSync(`${path}.new`, { force: true });
-  writeFileSync(`${path}.new`, JSON.stringify(Object.fromEntries(given)), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  replaceFileSync(path, JSON.stringify(Object.fromEntries(given)), { mode: 0o600, flush: 'none' });
 }
 
 /** Returns the context of a background process with the parameters that were saved last. */

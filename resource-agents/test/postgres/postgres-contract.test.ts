@@ -1,4 +1,3 @@
-// @module-tag system
 // @module-tag soak
 
 import { type ChildProcess, spawn } from 'node:child_process';

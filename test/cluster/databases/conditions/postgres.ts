@@ -41,7 +41,7 @@ const blockedWrites: Cell = async (trial) => {
   await change('alter system reset default_transaction_read_only');
 };
 
-/** A point-in-time recovery. The DBA first overlooks that it must be finished, and hands a paused one to the cluster. */
+/** A point-in-time recovery. The DBA overlooks that it must be finished, and hands it over while it is paused. */
 const restoredBackup: Cell = async (trial) => {
   const { cluster, primary } = trial;
   const startByHand = async () => {

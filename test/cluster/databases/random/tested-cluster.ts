@@ -109,7 +109,7 @@ export class TestedCluster extends DatabaseCluster {
   }
 
   /**
-   * Returns a function, to be called once, that tells whether the primary has been one ever since. A demotion closes the
+   * Returns a function for one call, which tells whether the primary has been one ever since. A demotion closes the
    * sessions of clients, so one that stays open is the proof.
    */
   async watchPrimary(primary: Machine): Promise<() => Promise<boolean>> {

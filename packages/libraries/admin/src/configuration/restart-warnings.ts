@@ -1,4 +1,4 @@
-import { type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
+import { type Configuration, type Primitive, primitivesOf, resourceIdOf } from '@holdfast/model';
 import type { TransitionPreview } from '@holdfast/what-if';
 
 const DATABASE_AGENTS = ['database', 'postgres', 'mariadb', 'mysql', 'mongodb'];
@@ -18,7 +18,7 @@ export async function restartWarnings(
   const { steps } = (await plan()) ?? {};
   if (!steps) return changed.map(([id]) => `this change may restart ${id}`);
   const restarts = steps.filter(({ kind }) => kind === 'restart');
-  const places = [...Map.groupBy(restarts, ({ subject }) => subject.replace(/:\d+$/, ''))].map(
+  const places = [...Map.groupBy(restarts, ({ subject }) => resourceIdOf(subject))].map(
     ([id, own]) =>
       `${id} on ${own
         .map(({ to }) => to)
