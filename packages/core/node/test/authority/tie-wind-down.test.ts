@@ -26,4 +26,19 @@ describe('a tie that has ended', () => {
       isOff: false,
     });
   });
+
+  test('is decided by its order in flight if the peer is lost again', () => {
+    const world = clusterWith(2, serviceOn('db', 'n1'), POWER, 'property fencing-timeout=60s');
+    world.fenceMs = { power: 24_000, answer: 0 };
+    world.cut('n1', 'n2');
+    expect(world.run(20_000, () => world.fenceRuns.length > 0)).toBe(true);
+    world.cuts.clear();
+    const hasAuthority = () => world.host('n1').node?.inspect().authority === true;
+    expect(world.run(11_000, hasAuthority)).toBe(true);
+    world.cut('n1', 'n2');
+    expect(world.run(11_000, () => !hasAuthority())).toBe(true);
+    expect(world.run(25_000, hasAuthority)).toBe(true);
+    expect(world.host('n1').node?.inspect().voters).toEqual(['n1']);
+    expect(world.fenceRuns).toHaveLength(1);
+  });
 });
