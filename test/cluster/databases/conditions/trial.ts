@@ -71,6 +71,8 @@ export class Trial {
       this.log('the condition is repaired');
       cluster.startWriters();
       next = await cluster.awaitHealthy(STEP_MS);
+      // A failure that remained would keep the status from ever being judged as clean.
+      await this.#cleanUp();
       await this.#judgeWrites();
       await this.judgeStatus();
     } catch (error) {
