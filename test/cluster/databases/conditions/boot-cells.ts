@@ -128,7 +128,9 @@ export function startedByHand({ serverCommand, stopSignal }: Subject, role: Role
     cluster.cluster.atNextBoot.set(node, async () => {
       const unit = `echo $$ > /run/unit.pid; ${serverCommand}`;
       await node.script('setsid --fork sh -c "$0" > /srv/unit.log 2>&1 < /dev/null', unit);
-      await until('the server of the unit', STEP_MS, () => cluster.query(node, cluster.engine.readServer));
+      await until('the server of the unit', STEP_MS, () =>
+        cluster.queryAsClient(node, cluster.engine.readValues),
+      );
     });
     await trial.boot(node);
     await pause(REACTION_MS);
