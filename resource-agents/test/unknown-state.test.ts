@@ -29,6 +29,8 @@ const needs = {
 };
 /** A prefix with which root gets EACCES like any other user. */
 const RESTRICTED = 'setpriv --bounding-set=-dac_override,-dac_read_search,-sys_ptrace';
+/** These tests have no cluster, which an agent on a node would ask before it creates data. */
+const BY_HAND = 'env -u OCF_RESKEY_CRM_meta_on_node';
 const NO_PROGRAMS = 'env PATH=/nowhere';
 const FAILURES = ['exit 127', 'kill -9 $$', 'echo Cannot allocate memory >&2; exit 1'];
 
@@ -238,7 +240,7 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
   test('PostgreSQL: a running server is never reported as stopped or not installed', () => {
     const pgdata = `${directory}/data`;
     const run = resource('database', { pgdata, initdb: 'yes', CRM_meta_timeout: '80000' });
-    run('start', 0);
+    run('start', 0, BY_HAND);
     const program = (agent: string) =>
       `${process.execPath} ${agents.directory}/dist/lib/${agent}.mjs monitor`;
     for (const agent of ['database', 'postgres'])
@@ -255,7 +257,11 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
 
   test('PostgreSQL: unreadable data is not taken for an interrupted initdb', () => {
     sh(`cd ${directory}; mkdir -p data/base/16384; touch data/a; chmod 0 data/base`);
-    resource('database', { pgdata: `${directory}/data`, initdb: 'yes' })('start', 1, RESTRICTED);
+    resource('database', { pgdata: `${directory}/data`, initdb: 'yes' })(
+      'start',
+      1,
+      `${BY_HAND} ${RESTRICTED}`,
+    );
     expect(existsSync(`${directory}/data/a`)).toBe(true);
   });
 
