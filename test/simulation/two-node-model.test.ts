@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { describe, expect, it } from 'vitest';
 import { ALL_RULES, type ModelRules, searchTwoNodeModel } from './two-node-model.ts';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { describe, expect, it } from 'vitest';
 import { searchWitnessModel } from './witness-object-model.ts';

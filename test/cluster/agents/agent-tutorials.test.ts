@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { onTestFinished, test } from 'vitest';
 import { MISSING_LIBRARY, sectionsOf, TutorialSteps } from './tutorial-steps.ts';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { describe, expect, test } from 'vitest';
 import { inNewProject, PROJECTS } from './new-project.ts';
