@@ -15,7 +15,13 @@ const AUTONOMY = 'core/node/src/authority/autonomy.ts';
 const FACTS = 'shared/model/src/configuration/configuration-facts.ts';
 const QUORUM_LOSS = 'core/node/src/member/quorum-loss.ts';
 const WATCHDOG_FENCING = 'core/node/src/leader/fencing/watchdog-fencing.ts';
-const NO_CLONE_LIMITS = expression(FACTS, 'unique ? 1 : max', 'unique ? 1 : Infinity');
+export const NO_CLONE_LIMITS = expression(FACTS, 'unique ? 1 : max', 'unique ? 1 : Infinity');
+/** The policy engine waits for what a lost node owns, so a wrong limit alone starts nothing too early. */
+export const NO_LOST_INSTANCES = expression(
+  'core/planning/src/engine-input/cluster-view.ts',
+  "cause !== 'lost' || !facts.prefersAvailability(id)",
+  "cause !== 'lost' || (!facts.prefersAvailability(id) && facts.primitives.get(id)?.exclusive === true)",
+);
 export const NO_RETIRED_IN_SNAPSHOT = expression(
   'core/cluster-state/src/replicated/replicated-state.ts',
   'data.retired',
@@ -44,26 +50,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     ],
     finding: /^L6-stop-cause: .* stop of web.* without a cause/,
     seed: 23,
-  },
-  'maintenance-clone': {
-    patches: [
-      NO_CLONE_LIMITS,
-      {
-        file: 'core/node/src/leader/ownership/instances-left-running.ts',
-        original: 'return [...keeps];',
-        replacement: 'return [...keeps].filter((each) => !REVERTED || replica.facts.isExclusive(each));',
-      },
-    ],
-    finding: /^S[12]-.* single /,
-    seed: 20,
-  },
-  'maintenance-watchdog': {
-    patches: [
-      expression('core/node/src/shutdown-controller.ts', 'this.#member.releaseWatchdog()', 'undefined'),
-      expression('core/node/src/member/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
-    ],
-    finding: /^L6-reset-cause: the watchdog .* code 0/,
-    seed: 3,
   },
   'maintenance-quorum-loss': {
     patches: [
@@ -108,22 +94,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     finding: /^L6-reset-cause: .* runs nothing, and its shutdown failed/,
     seed: 90,
   },
-  'stop-all': {
-    patches: [
-      expression(
-        'core/node/src/shutdown-controller.ts',
-        '!isMajority(consensus.members.members.voters, remains)',
-        'true',
-      ),
-      expression(
-        'core/node/src/leader/members/admissions.ts',
-        'this.departures.releaseIfExited(record)',
-        'false',
-      ),
-    ],
-    finding: /^L6-reset-cause: .* fences .* code 0/,
-    seed: 130,
-  },
   'witness-not-atomic': {
     patches: [
       expression(WITNESS, 'yield* hasOneWinner(each)', 'true'),
@@ -157,18 +127,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [expression('core/node/src/tickets/ticket-revoker.ts', '!isVouchedFor', 'false')],
     finding: /^S1-ticket/,
     seed: 2,
-  },
-  'ticket-through-restart': {
-    patches: [
-      expression(
-        'core/node/src/tickets/ticket-revoker.ts',
-        'this.#inService.get(name) === incarnation',
-        'false',
-      ),
-      expression('core/node/src/tickets/ticket-revoker.ts', 'this.#parts.isInUse(id)', 'false'),
-    ],
-    finding: /^L6-stop-cause: the ticket has lapsed/,
-    seed: 17,
   },
   'remote-node': {
     patches: [
@@ -230,13 +188,16 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
         'resolveClone(top, undefined, context)',
         `{ ...resolveClone(top, undefined, context), ...(top.id === 'workers' && !JSON.stringify(top.meta).includes('globally-unique') && { unique: false, max: Infinity }) }`,
       ),
+      NO_LOST_INSTANCES,
     ],
     finding: /^S[12]-.* worker:/,
     seed: 2,
   },
-  'clone-limit': { patches: [NO_CLONE_LIMITS], finding: /^S[12]-.* twin /, seed: 55 },
   'promoted-limit': {
-    patches: [expression(FACTS, 'placed?.promotedMax', 'placed && placed.promotedMax > 1 ? Infinity : 1')],
+    patches: [
+      expression(FACTS, 'placed?.promotedMax', 'placed && placed.promotedMax > 1 ? Infinity : 1'),
+      NO_LOST_INSTANCES,
+    ],
     finding: /^S[12]-.* db#promoted /,
     seed: 107,
   },

@@ -1,5 +1,5 @@
 import { expression, type Patch } from './patches.ts';
-import { NO_RETIRED_IN_SNAPSHOT } from './reverted-fixes.ts';
+import { NO_CLONE_LIMITS, NO_LOST_INSTANCES, NO_RETIRED_IN_SNAPSHOT } from './reverted-fixes.ts';
 
 /** A fix, the patches that revert it, and a scripted test that must then fail. */
 export interface ScriptedFix {
@@ -20,6 +20,59 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     patches: [expression('core/node/src/authority/autonomy.ts', '!this.isFencingSuspended', 'true')],
     file: 'core/node/test/authority/rule-21-maintenance.test.ts',
     test: 'causes no fencing even immediately after maintenance mode is acknowledged',
+  },
+  'maintenance-clone': {
+    patches: [
+      NO_CLONE_LIMITS,
+      {
+        file: 'core/node/src/leader/ownership/instances-left-running.ts',
+        original: 'return [...keeps];',
+        replacement: 'return [...keeps].filter((each) => !REVERTED || replica.facts.isExclusive(each));',
+      },
+    ],
+    file: 'core/node/test/leader/ownership/ownership.test.ts',
+    test: 'as a anonymous clone and renamed back does not run twice',
+  },
+  'maintenance-watchdog': {
+    patches: [
+      expression('core/node/src/shutdown-controller.ts', 'this.#member.releaseWatchdog()', 'undefined'),
+      expression('core/node/src/member/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
+    ],
+    file: 'core/node/test/authority/rule-21-maintenance.test.ts',
+    test: 'leaves the host and its service running under resource maintenance',
+  },
+  'stop-all': {
+    patches: [
+      expression(
+        'core/node/src/shutdown-controller.ts',
+        '!isMajority(consensus.members.members.voters, remains)',
+        'true',
+      ),
+      expression(
+        'core/node/src/leader/members/admissions.ts',
+        'this.departures.releaseIfExited(record)',
+        'false',
+      ),
+    ],
+    file: 'core/node/test/shutdown-under-faults.test.ts',
+    test: 'resets no node if the leader is isolated after 0 ms',
+  },
+  'ticket-through-restart': {
+    patches: [
+      expression(
+        'core/node/src/tickets/ticket-revoker.ts',
+        'this.#inService.get(name) === incarnation',
+        'false',
+      ),
+      expression('core/node/src/tickets/ticket-revoker.ts', 'this.#parts.isInUse(id)', 'false'),
+    ],
+    file: 'core/node/test/tickets/ticket-lapse.test.ts',
+    test: 'a rolling restart of ["n1","n2"] keeps the ticket granted',
+  },
+  'clone-limit': {
+    patches: [NO_CLONE_LIMITS, NO_LOST_INSTANCES],
+    file: 'core/node/test/leader/fencing/watchdog-fencing.test.ts',
+    test: 'is replaced only after it has stopped a clone that has clone-max=2',
   },
   'rename-snapshot': {
     patches: [NO_RETIRED_IN_SNAPSHOT],
