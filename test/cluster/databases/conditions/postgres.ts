@@ -44,8 +44,10 @@ const blockedWrites: Cell = async (trial) => {
 /** A point-in-time recovery. The DBA overlooks that it must be finished, and hands it over while it is paused. */
 const restoredBackup: Cell = async (trial) => {
   const { cluster, primary } = trial;
+  // A recovery needs the limit under which the WAL was written, and the file may have been lowered since.
+  const limit = `-c max_connections=${await cluster.query(primary, 'show max_connections')}`;
   const startByHand = async () => {
-    await asPostgres(primary, `pg_ctl start -D ${DATA} -l /srv/pg/restore.log`);
+    await asPostgres(primary, `pg_ctl start -D ${DATA} -l /srv/pg/restore.log -o '${limit}'`);
     await until('the pause at the target', NOTICE_MS, async () => {
       return (await cluster.query(primary, 'select pg_is_wal_replay_paused()')) === 't';
     });
