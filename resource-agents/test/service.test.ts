@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { checkHttp, checkTcp, parseEndpoint } from '@holdfast/executor/host';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkHttp, checkTcp, parseEndpoint } from '../shared/network/readiness.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
 const agents = new BuiltAgents({ HOLDFAST_DEV_NODE: 'x/n1' });

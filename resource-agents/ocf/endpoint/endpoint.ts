@@ -10,7 +10,7 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { checkTcp, type Endpoint, parseEndpoint } from '../../shared/network/readiness.ts';
+import { checkTcp, type Endpoint, parseEndpoint } from '@holdfast/executor/host';
 
 const PARAMETERS = {
   listen: parameter.string({

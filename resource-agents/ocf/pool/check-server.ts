@@ -3,8 +3,8 @@ import { Resolver } from 'node:dns/promises';
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
+import { checkTcp } from '@holdfast/executor/host';
 import { isGoodStatus } from '@holdfast/model';
-import { checkTcp } from '../../shared/network/readiness.ts';
 import { startCheck } from '../../shared/scripts/start-check.ts';
 
 /** Maximum number of characters kept of a check command's stderr. */

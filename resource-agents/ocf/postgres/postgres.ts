@@ -14,7 +14,12 @@ import { obstaclesTo } from '../../shared/database/rehearsal.ts';
 import { identityOf, programDirectory } from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { saveParameters } from '../../shared/processes/background-context.ts';
-import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
+import {
+  failWhileRunning,
+  postmasterPid,
+  serverProcesses,
+  signalAll,
+} from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, publishReport, readClusterView, standbyName } from './cluster-view.ts';
@@ -128,6 +133,12 @@ export const postgres = defineAgent({
 
   // The monitors restart with the new parameters, and apply them.
   reload: async (context) => saveParameters(context),
+
+  async reloadService({ parameters }) {
+    const pid = postmasterPid(parameters.pgdata);
+    if (pid === undefined) throw new AgentError('the server is not running');
+    signalAll([pid], 'SIGHUP');
+  },
 
   async stop(context) {
     const keepsScore = restartsAsPrimary(context);

@@ -14,7 +14,7 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { checkHttp, checkTcp, parseEndpoint } from '../../shared/network/readiness.ts';
+import { invalidCheckIn, serviceProblem } from '@holdfast/executor/host';
 import { watchForErrorLine } from './startup-output.ts';
 
 /** Set during a start, which ends with a monitor. A process of the agent runs one operation. */
@@ -106,16 +106,14 @@ export const service = defineAgent({
   },
 
   async validate(context) {
-    const { ready_tcp, ready_http, directory } = context.parameters;
-    if (ready_tcp !== undefined && parseEndpoint(ready_tcp) === undefined) {
-      throw new NotConfiguredError(`parameter ready_tcp: "${ready_tcp}" is not HOST:PORT`);
-    }
-    if (ready_http !== undefined) httpUrl(ready_http);
+    const { directory } = context.parameters;
+    requireValidChecks(context);
     serviceEnvironment(context);
     stopSignalOf(context);
-    if (context.operation === 'start' && !existsSync(directory)) {
+    if (!existsSync(directory)) {
       throw new ArgumentError(`the working directory ${directory} does not exist on this node`);
     }
+    await identityOf(context);
   },
 
   async monitor(context) {
@@ -223,29 +221,15 @@ async function identityOf(context: Context): Promise<Identity> {
   return identity;
 }
 
-async function readinessProblem(context: Context): Promise<string | undefined> {
-  const { ready_command, ready_tcp, ready_http, ready_timeout } = context.parameters;
-  const timeoutMs = Math.max(1, Math.min(ready_timeout, context.remainingMs));
-  if (ready_command !== undefined) {
-    // The command is passed in the environment, or a check with `pgrep -f` would find its own shell.
-    const env = { HOLDFAST_READY_COMMAND: ready_command };
-    const result = await context.run('/bin/sh', ['-c', 'eval "$HOLDFAST_READY_COMMAND"'], { timeoutMs, env });
-    if (result.code !== 0)
-      return `the readiness command exited with code ${result.code}: ${result.stderr.trim()}`;
-  }
-  if (ready_tcp !== undefined) {
-    const endpoint = parseEndpoint(ready_tcp);
-    if (endpoint === undefined)
-      throw new NotConfiguredError(`parameter ready_tcp: "${ready_tcp}" is not HOST:PORT`);
-    const problem = await checkTcp(endpoint, timeoutMs);
-    if (problem !== undefined) return problem;
-  }
-  return ready_http === undefined ? undefined : checkHttp(httpUrl(ready_http), timeoutMs);
+function readinessProblem(context: Context): Promise<string | undefined> {
+  requireValidChecks(context);
+  const timeoutMs = Math.max(1, Math.min(context.parameters.ready_timeout, context.remainingMs));
+  return serviceProblem(context.parameters, timeoutMs, (file, args, env) =>
+    context.run(file, args, { timeoutMs, env }),
+  );
 }
 
-function httpUrl(text: string): URL {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url?.protocol !== 'http:')
-    throw new NotConfiguredError(`parameter ready_http: "${text}" is not an http:// URL`);
-  return url;
+function requireValidChecks({ parameters }: Context): void {
+  const problem = invalidCheckIn(parameters);
+  if (problem !== undefined) throw new NotConfiguredError(problem);
 }

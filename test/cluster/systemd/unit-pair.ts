@@ -32,7 +32,7 @@ export class UnitPair extends SystemdCluster {
     await this.onBoth(NAMES);
     const made = await this.machine('m1').type(`holdfast cluster init --name shop ${options}`);
     await this.machine('m2').type(/^holdfast cluster join \S+$/m.exec(made)![0]);
-    await this.#load(BASE);
+    await this.load(BASE);
     await this.settle();
   }
 
@@ -53,7 +53,7 @@ export class UnitPair extends SystemdCluster {
       ...units.map((unit, at) => `primitive ${ids[at]} systemd:${unit} op monitor interval=10s ${timeouts}`),
       `group service address ${ids.join(' ')}`,
     ];
-    return this.#load(lines.join('\n'));
+    return this.load(lines.join('\n'));
   }
 
   /** Stops and deletes the group. */
@@ -153,7 +153,7 @@ export class UnitPair extends SystemdCluster {
     });
   }
 
-  #load(configuration: string): Promise<string> {
+  load(configuration: string): Promise<string> {
     writeFileSync(join(this.shared, 'load.crm'), `${configuration}\n`);
     return this.machine('m1').type(`holdfast configure load update /mnt/shared/load.crm --yes`);
   }

@@ -8,7 +8,19 @@ export { readSecret } from './secrets/read-secret.ts';
 export { resolveSecrets } from './secrets/resolve-secrets.ts';
 export { raisePriority, restorePriority, useRealTimeScheduling } from './spawner/cpu-priority.ts';
 export { dropOomProtection } from './spawner/oom-protection.ts';
-export { runningSystemctl } from './systemd/known-units.ts';
-export { unitRisks } from './systemd/unit-risks.ts';
+export { configurationTestOf, hasKnownServer } from './systemd/configuration-tests.ts';
+export { runningSystemctl, type SystemctlQuery } from './systemd/known-units.ts';
+export { isPackageManagerRunning } from './systemd/package-manager.ts';
+export { unitOf } from './systemd/unit-name.ts';
+export {
+  createdDirectories,
+  environmentFilesOf,
+  hasOwnRoot,
+  type NeededFile,
+  neededFiles,
+} from './systemd/unit-needs.ts';
+export { isDown, type UnitProperties } from './systemd/unit-properties.ts';
+export { readUnits, risksAmong, unitRisks } from './systemd/unit-risks.ts';
+export { workingPartNames } from './systemd/wrapper-unit.ts';
 export { LinuxWatchdog } from './watchdog/linux-watchdog.ts';
 export { NoWatchdog } from './watchdog/no-watchdog.ts';

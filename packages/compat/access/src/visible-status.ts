@@ -24,7 +24,7 @@ export function visibleStatus(status: StatusReport, rights: EffectivePermissions
   const { seesSection } = view;
   const { object: _, ...votes } = status.votes;
   const { recovery, ...cluster } = status.cluster;
-  const { leader, answeredBy, fencing, forecast, tickets, incidents, linkQuality } = status;
+  const { leader, answeredBy, fencing, forecast, tickets, incidents, linkQuality, readiness } = status;
   const shown = <T>(list: readonly T[]) => list.filter((each) => seesSection && !view.mentionsHidden(each));
   return {
     ...status,
@@ -44,6 +44,7 @@ export function visibleStatus(status: StatusReport, rights: EffectivePermissions
       ...(fencing.unreached && { unreached: shown(fencing.unreached) }),
     },
     ...(tickets && { tickets: shown(tickets) }),
+    ...(readiness && { readiness: shown(readiness) }),
     ...(incidents && { incidents: shown(incidents) }),
     ...(linkQuality && { linkQuality: linkQuality.filter(({ peer }) => view.seesNode(peer)) }),
     ...(forecast && {

@@ -1,4 +1,4 @@
-import type { ResourceReport, StatusReport } from '@holdfast/protocol';
+import { isHarmful, type ResourceReport, type StatusReport } from '@holdfast/protocol';
 import { assess, isUnheard } from './assess.ts';
 import { listed } from './listed.ts';
 import { lossSentence } from './loss-sentence.ts';
@@ -48,7 +48,14 @@ export function headlineOf(status: StatusReport): string {
   const { wanted, well } = countServices(status);
   const isAllLost = wanted > 0 && assess(status).wanted.every(({ service }) => service !== 'up');
   if (!quorate || isUnheard(status) || forecast === undefined || isAllLost) return summary;
-  return `${summary} ${lossSentence(forecast, well === wanted)}`;
+  return `${summary} ${lossSentence(forecast, well === wanted)}${uncheckedSentence(status)}`;
+}
+
+/** Qualifies the promise of a failover. */
+function uncheckedSentence({ readiness = [], forecast = [] }: StatusReport): string {
+  const ids = readiness.flatMap(({ resource, state }) => (state === 'unchecked' ? resource : []));
+  if (ids.length === 0 || forecast.every(isHarmful)) return '';
+  return ` Not checked on the other nodes: ${listed([...new Set(ids)])}.`;
 }
 
 /** Names the services whose last known nodes are all unreachable, and which may therefore be down. */

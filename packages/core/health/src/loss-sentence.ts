@@ -31,6 +31,9 @@ export function lossOf(loss: LossForecast): string {
   if (stops.length === 0) return `All running resources would survive a failure of ${member}.`;
   const stopped = stops.filter(({ unpromoted }) => !unpromoted).map(({ resource }) => resource);
   const demoted = stops.filter(({ unpromoted }) => unpromoted).map(({ resource }) => resource);
+  const unready = canBeFenced ? stops.find(({ lacksReadyNode }) => lacksReadyNode) : undefined;
+  if (unready && stops[0] === unready)
+    return `A failure of ${member} would leave ${listed([...stopped, ...demoted])} without a ready node.`;
   const effects = [
     ...(stopped.length > 0 ? [`stop ${listed(stopped)}`] : []),
     ...(demoted.length > 0 ? [`leave ${listed(demoted)} without a promoted instance`] : []),

@@ -5,6 +5,7 @@ import { scheduleFencingAndShutdowns } from './actions/fencing.ts';
 import { updateMaintenanceModes } from './actions/maintenance-update.ts';
 import { createNotifications } from './actions/notifications.ts';
 import { scheduleActions } from './actions/schedule-actions.ts';
+import { scheduleStrayStops } from './actions/stray-stops.ts';
 import { assignResources } from './assign/assign.ts';
 import { summarise } from './explain/decisions.ts';
 import { explain } from './explain/explain.ts';
@@ -20,6 +21,7 @@ import { banCrashLoops, type CrashLoopBan } from './node-criteria/crash-loop-ban
 import { delayFailbacks } from './node-criteria/failback-delay.ts';
 import { followFixedPartners } from './node-criteria/fixed-partners.ts';
 import { applyHealth } from './node-criteria/health.ts';
+import { banUnreadyNodes } from './node-criteria/readiness-bans.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
 import { Dependencies } from './orderings/dependencies.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
@@ -75,7 +77,7 @@ function feasiblePlan(input: ClusterInformation, options: ComputeOptions, lifted
 
 /** What earlier runs of the engine on the same input have found. */
 interface Corrections extends FutileStops {
-  /** The keys of the crash loop bans that would cost a service. */
+  /** The keys of the bans for crash loops and unready nodes that would cost a service. */
   readonly lifted: ReadonlySet<string>;
   /** The ids of the instances whose nodes are fenced, because a ticket cannot be given up otherwise. */
   readonly stuck?: ReadonlySet<string>;
@@ -110,8 +112,10 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   avoidFutileStops(state, corrections);
   delayFailbacks(state);
   applyNodeCriteria(state);
-  const bans = banCrashLoops(state, lifted);
-  state.avoided = bans.filter(({ instances }) => instances.length > 0);
+  const unready = banUnreadyNodes(state, lifted, options.needsReadyNodes === true);
+  const loops = banCrashLoops(state, lifted);
+  state.avoided = loops.filter(({ instances }) => instances.length > 0);
+  const bans = [...unready, ...loops];
   createInternalConstraints(state);
   const dependencies = hasObstacles(state) ? new Dependencies(state) : undefined;
   if (dependencies) followFixedPartners(state);
@@ -122,6 +126,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
   applyOrderings(state, dependencies);
+  scheduleStrayStops(state);
   const decisions = summarise(state);
   createNotifications(state);
   updateMaintenanceModes(state);

@@ -14,6 +14,7 @@ export { describeSource } from './explain/score-source-text.ts';
 export { manualActionAttributes } from './forced-action-parameters.ts';
 export { FencingWaits } from './graph/fencing-waits.ts';
 export { crashLoopAttribute, SAME_OUTAGE_SECONDS } from './node-criteria/crash-loop-bans.ts';
+export { UNREADY_SOURCE } from './node-criteria/readiness-bans.ts';
 export { type Ban, type ClusterReading, readBans, readCluster } from './read-cluster.ts';
 export * from './result.ts';
 export * from './state/index.ts';

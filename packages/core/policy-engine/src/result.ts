@@ -11,6 +11,8 @@ export interface ComputeOptions {
   readonly explain?: boolean;
   /** The configuration that resolves `id-ref` when the input holds only part of it. @default the input's */
   readonly definitions?: Configuration;
+  /** Start nothing on an unready node, as a forecast assumes. @default false */
+  readonly needsReadyNodes?: boolean;
   /** Keep the scores of every step for output. @default true */
   readonly scores?: boolean;
   /**

@@ -28,6 +28,7 @@ import { longestFailover } from './longest-failover.ts';
 import { withLiveMigration } from './migration-reports.ts';
 import { missingPromotions } from './missing-promotions.ts';
 import { plannedWorkWarnings } from './planned-work-warnings.ts';
+import { readinessOf } from './readiness-reports.ts';
 import { resourceReports } from './resource-reports.ts';
 import { skippedEntryWarnings } from './skipped-entry-warnings.ts';
 import type { StatusView } from './status-view.ts';
@@ -163,6 +164,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   const drbd =
     leadership &&
     boundaries.attempt('the status of DRBD', () => drbdHealth(context, leadership.reports, resources));
+  const readiness = leadership && readinessOf(context, leadership, resources);
   const isUnheard = ({ name, state }: NodeReport) =>
     state === 'unknown' || (state === 'online' && isCutOff(context, name));
   const unreachable = base.nodes.filter(isUnheard).map(({ name }) => name);
@@ -206,6 +208,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       ...(general ?? []).filter((each) => isRelevantHere(each, shown)),
       ...(databases?.warnings ?? []),
       ...(drbd?.warnings ?? []),
+      ...(readiness?.warnings ?? []),
       ...(leadership ? trackedCheckWarnings(context, leadership.reports) : []),
       ...skippedEntryWarnings(context, shown),
       ...(leadership ? degradedAgentWarnings(leadership.reports, shown) : []),
@@ -215,6 +218,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       ...plannedWorkWarnings(context),
       ...adviceOf(context, leadership),
     ]),
+    ...(readiness?.reports.length ? { readiness: readiness.reports } : {}),
     ...(forecast && databases && drbd
       ? { forecast: withReplicationLosses(withReplicationLosses(forecast, databases), drbd) }
       : {}),

@@ -61,6 +61,8 @@ export interface Agent<P extends Parameters = Parameters> {
   readonly inspect?: (context: AgentContext<P>) => Promise<Omit<CopyReport, 'node'>>;
   /** Applies changes to reloadable parameters. */
   readonly reload?: Handler<P>;
+  /** Makes the running service read its own configuration again, for `holdfast resource reload`. */
+  readonly reloadService?: Handler<P>;
   /**
    * Further actions by name, which are not part of a resource's life cycle and are not listed in the metadata. They get
    * no parsed parameters and read `context.environment` instead.

@@ -231,6 +231,7 @@ function handlerOf<P extends Parameters>(
     case 'migrate_from':
       return agent.migrateFrom;
     case 'reload':
+      return agent.reloadService ?? agent.reload;
     case 'reload-agent':
       return agent.reload;
     default:

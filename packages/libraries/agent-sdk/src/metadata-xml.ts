@@ -85,6 +85,7 @@ export function actionNames<P extends Parameters>(agent: Agent<P>): string[] {
     ['notify', agent.notify],
     ['migrate_to', agent.migrateTo],
     ['migrate_from', agent.migrateFrom],
+    ['reload', agent.reloadService],
     ['reload-agent', agent.reload],
   ];
   const offered = optional.filter(([, handler]) => handler !== undefined).map(([name]) => name);

@@ -31,6 +31,7 @@ import {
   type PageTokenRequest,
   type PageVisitor,
   type PreviewAnswer,
+  RELOAD_TIMEOUT_MS,
   type RecoverRequest,
   type RemoveMemberAnswer,
   type RequestOf,
@@ -382,6 +383,11 @@ export class ControlClient {
   /** Pulls a container image on a node that lacks it. Repeat the call while the state is `pulling`. */
   pullImage(body: RequestOf<'images'>, options?: CallOptions): Promise<ResponseOf<'images'>> {
     return this.#call('images', body, options);
+  }
+
+  /** Makes a service read its own configuration again on one node. */
+  reload(body: RequestOf<'reload'>, options?: CallOptions): Promise<ResponseOf<'reload'>> {
+    return this.#call('reload', body, { timeoutMs: 2 * RELOAD_TIMEOUT_MS, ...options });
   }
 
   /** Starts or schedules a failover drill. Waits up to 70 s, as the policy engine computes a forecast first. */

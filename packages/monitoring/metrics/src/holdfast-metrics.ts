@@ -31,6 +31,15 @@ export function holdfastMetrics(view: ClusterView): MetricFamily[] {
       })),
     ),
     gauge('resource_up', 'Whether a resource that should be running is running normally', resourcesUp(view)),
+    gauge(
+      'resource_not_ready',
+      'Nodes that could take over a resource, but are not known to be ready for it',
+      counted(
+        (status.readiness ?? []).flatMap(({ resource, nodes, state }) =>
+          nodes.map((node) => ({ resource, node, state })),
+        ),
+      ),
+    ),
     gauge('fencing_configured', 'Whether lost nodes can be fenced', [
       { labels: {}, value: Number(fencing.configured) },
     ]),

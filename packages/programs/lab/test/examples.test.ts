@@ -45,6 +45,8 @@ const VALUES: Readonly<Record<string, string>> = {
   address1: '192.0.2.10',
   address2: '192.0.2.11',
   booth_address: '192.0.2.20',
+  database_address: '192.0.2.11',
+  timer: 'invoices.timer',
   unit: 'nginx',
   unit1: 'postfix',
   unit2: 'dovecot',

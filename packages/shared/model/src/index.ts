@@ -78,6 +78,7 @@ export {
   skippedEntriesOption,
   skippedEntriesText,
 } from './configuration/skipped-entries.ts';
+export { isStorage, statefulKind } from './configuration/stateful-agents.ts';
 export {
   type BlockById,
   plainValue,
@@ -103,6 +104,7 @@ export * from './pool/pool-server.ts';
 export * from './pool/pool-state.ts';
 export type * from './pool/pool-state-types.ts';
 export * from './pool/validate-pool.ts';
+export * from './readiness.ts';
 export * from './replication/acknowledgement.ts';
 export { catchUpProblem } from './replication/catch-up.ts';
 export * from './replication/checkpoint-request.ts';

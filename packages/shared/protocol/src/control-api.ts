@@ -57,6 +57,7 @@ import type {
 } from './history.ts';
 import type { AcknowledgeRequest, Incident } from './incident.ts';
 import type { StoreTrialRequest, StoreTrialsReport } from './object-store-check.ts';
+import type { ReloadReport, ReloadRequest } from './service-reload.ts';
 import type { StatusReport } from './status-report.ts';
 
 // The fields of a request to the node core that the client supplies. The daemon fills in the others.
@@ -204,6 +205,8 @@ export interface ControlApi {
   };
   /** Pulls a container image on a node that lacks it. The response is sent after two seconds at most. */
   images: { request: ImageRequest; response: ImageReport };
+  /** Makes a running service read its own configuration again. */
+  reload: { request: ReloadRequest; response: ReloadReport };
   /** Tests from every voter whether an object store can serve as the tiebreaker. */
   witnessStore: { request: StoreTrialRequest; response: StoreTrialsReport };
   /** Creates a new cluster with this daemon as its first node. */

@@ -53,6 +53,7 @@ export const CONTROL_PATHS = {
   agents: 'POST /v1/agents',
   machines: 'POST /v1/machines',
   images: 'POST /v1/images',
+  reload: 'POST /v1/reload',
   witnessStore: 'POST /v1/witness-store',
   init: 'POST /v1/init',
   join: 'POST /v1/join',

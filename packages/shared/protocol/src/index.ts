@@ -26,6 +26,7 @@ export type * from './member-timing.ts';
 export { leaderlessCauses, noLeaderError } from './no-leader-error.ts';
 export * from './object-store-check.ts';
 export * from './peer/index.ts';
+export * from './service-reload.ts';
 export type * from './site-ticket.ts';
 export * from './status-report.ts';
 export * from './status-warning.ts';

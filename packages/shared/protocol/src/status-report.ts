@@ -70,10 +70,22 @@ export interface StatusReport {
   readonly advice?: readonly string[];
   /** The forecast effect of losing each reachable node; absent until computed for the current state. */
   readonly forecast?: readonly LossForecast[];
+  /** The nodes that could take over a resource, but are not known to be ready for it. Absent if there are none. */
+  readonly readiness?: readonly ReadinessReport[];
   /** The open incidents known to the responding node, oldest first; absent if there are none. */
   readonly incidents?: readonly Incident[];
   /** The links of the responding node to the peers with which it exchanges heartbeats. Version 0.10.0 omits it. */
   readonly linkQuality?: readonly LinkQuality[];
+}
+
+/** Why some nodes are not known to be ready to take over a resource. */
+export interface ReadinessReport {
+  readonly resource: string;
+  readonly nodes: readonly string[];
+  /** `ahead`: a file is newer there than on the active node. `unchecked`: a check could not be made. */
+  readonly state: 'unready' | 'ahead' | 'unchecked';
+  /** A clause. */
+  readonly reason: string;
 }
 
 /** A wait that delays the recovery from a fault, or a change of the nodes. */
@@ -156,6 +168,8 @@ export interface LostService {
   readonly unpromoted?: true;
   /** Set if it has `guarantee=availability`, so that a lack of fencing or quorum is not the cause. */
   readonly prefersAvailability?: true;
+  /** Set if a node could take it over, but is not ready to. A failover would try that node all the same. */
+  readonly lacksReadyNode?: true;
   /** The reason, for each node, that the resource cannot run there. */
   readonly reason?: string;
   readonly reasonParts?: ReasonParts;

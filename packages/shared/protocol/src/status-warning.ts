@@ -43,6 +43,8 @@ export const WARNING_LEVELS = {
   NO_PROMOTION_SCORE: 'warning',
   RAN_TWICE: 'warning',
   UNIT_UNCONTROLLED: 'warning',
+  NODE_NOT_READY: 'warning',
+  FILES_DIFFER: 'warning',
   DATABASE_DEGRADED: 'warning',
   REPLICA_WARNING: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',

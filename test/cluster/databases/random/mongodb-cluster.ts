@@ -110,7 +110,12 @@ export class MongodbCluster extends TestedCluster {
 
   override readonly query: Query = async (node, ...statements) => {
     let output = '';
-    for (const statement of statements) output = await this.#send(statement, node.name);
+    for (const statement of statements)
+      output = await this.#send(statement, node.name).catch((error) => {
+        // A member that has become the primary meanwhile needs no repair.
+        if (statement === mongodb.repairReplica && /primaries can't modify/.test(`${error}`)) return 'primary';
+        throw error;
+      });
     return output;
   };
 

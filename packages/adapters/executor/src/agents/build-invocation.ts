@@ -51,6 +51,7 @@ const LSB_ACTIONS: Readonly<Record<string, string>> = {
   stop: 'stop',
   monitor: 'status',
   restart: 'restart',
+  reload: 'reload',
   'reload-agent': 'reload',
 };
 

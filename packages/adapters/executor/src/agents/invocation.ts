@@ -16,6 +16,13 @@ export interface Invocation {
 export interface ProcedureContext {
   /** Runs the invocation's program within the remaining time. `isRepeatable`: the run only observes. */
   execute(args: readonly string[], options: { readonly isRepeatable: boolean }): Promise<SpawnReport>;
+  /** Runs another program without side effects, within its own timeout. */
+  check(program: {
+    file: string;
+    args: readonly string[];
+    env: Readonly<Record<string, string>>;
+    timeoutMs: number;
+  }): Promise<SpawnReport>;
   remainingMs(): number;
   /** Returns a function for the queries that explain a failure, which have a short timeout of their own. */
   failureQuery(): Query;

@@ -20,13 +20,19 @@ export async function runProcedure(
   const elapsedMs = () => Math.round(performance.now() - startMs);
   const remainingMs = () => Math.max(0, request.timeoutMs - elapsedMs());
   const empty = { type: 'done', id: 0, execTimeMs: 0, stdout: '', stderr: '' } as const;
-  const execute: ProcedureContext['execute'] = (args, { isRepeatable }) =>
-    new Promise((resolve) => {
-      const timeoutMs = remainingMs();
+  const run = (program: Partial<ProgramRun>) =>
+    new Promise<SpawnReport>((resolve) => {
+      const timeoutMs = Math.min(remainingMs(), program.timeoutMs ?? request.timeoutMs);
       if (handle.isCancelled) resolve({ ...empty, cancelled: true });
       else if (timeoutMs === 0) resolve({ ...empty, timedOut: true });
-      else handle.spawnId = spawner.run({ ...request, args, timeoutMs, isRepeatable }, resolve);
+      else handle.spawnId = spawner.run({ ...request, ...program, timeoutMs }, resolve);
     });
-  const context = { execute, remainingMs, isSettling, failureQuery: () => failureQuery(spawner) };
+  const context: ProcedureContext = {
+    execute: (args, { isRepeatable }) => run({ args, isRepeatable }),
+    check: (program) => run({ ...program, isRepeatable: true }),
+    remainingMs,
+    isSettling,
+    failureQuery: () => failureQuery(spawner),
+  };
   return { ...empty, ...(await procedure(context)), execTimeMs: elapsedMs() };
 }

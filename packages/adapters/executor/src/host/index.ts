@@ -9,3 +9,11 @@ export {
   RawSocket,
   SocketError,
 } from './raw-socket.ts';
+export {
+  checkHttp,
+  checkTcp,
+  type Endpoint,
+  invalidCheckIn,
+  parseEndpoint,
+  serviceProblem,
+} from './service-checks.ts';

@@ -41,3 +41,8 @@ export function removeDropIn(directory: string, unit: string): void {
 export function hasLoadedDropIn({ DropInPaths }: UnitProperties): boolean {
   return DropInPaths.includes(`/${DROP_IN}`);
 }
+
+/** Whether the cluster has started a unit on this host, and has not stopped it since. */
+export function hasDropIn(directory: string, unit: string): boolean {
+  return existsSync(join(directory, `${unit}.d`, DROP_IN));
+}

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProcedureContext } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
+import { hasLoadedDropIn } from './drop-in.ts';
 import { parseUnits, showArguments, type UnitProperties } from './unit-properties.ts';
 import type { UnitTree } from './unit-verdict.ts';
-import { partNames } from './wrapper-unit.ts';
+import { isTimer, partNames } from './wrapper-unit.ts';
 
 /** The pause between two queries doubles from the first value to the second. */
 const FIRST_PAUSE_MS = 25;
@@ -53,12 +54,14 @@ export class SystemctlSession {
   async read(name: string): Promise<UnitTree> {
     const [unit] = (await this.#show([name])) as [UnitProperties];
     const parts = partNames(unit);
-    return { unit, parts: parts.length === 0 ? [] : await this.#show(parts) };
+    const shown = parts.length === 0 ? [] : await this.#show(parts);
+    // What a timer starts may be a resource of its own.
+    return { unit, parts: isTimer(unit) ? shown.filter((each) => !hasLoadedDropIn(each)) : shown };
   }
 
-  async pause(obstacle: string): Promise<void> {
+  async pause(obstacle: string, pauseMs = this.#pauseMs): Promise<void> {
     this.obstacle = obstacle;
-    await sleep(Math.min(this.#pauseMs, this.#context.remainingMs()));
+    await sleep(Math.min(pauseMs, this.#context.remainingMs()));
     this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
   }
 

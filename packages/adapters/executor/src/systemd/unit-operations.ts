@@ -2,9 +2,12 @@ import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { ProcedureContext } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
-import { hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
+import { processesOf } from './control-group.ts';
+import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
+import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
 import type { SystemctlSession } from './systemctl-session.ts';
-import { hasJob, isDown, isEnding, type UnitProperties } from './unit-properties.ts';
+import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
+import { hasJob, isDown, isEnding, type UnitProperties, unitsIn } from './unit-properties.ts';
 import {
   isStopped,
   leftoversOf,
@@ -15,7 +18,7 @@ import {
   verdictOf,
   watchedProcessOf,
 } from './unit-verdict.ts';
-import { isWrapper, startedPartNames } from './wrapper-unit.ts';
+import { isTimer, isWrapper, startedPartNames } from './wrapper-unit.ts';
 
 export interface UnitOperation {
   readonly run: AgentRun;
@@ -39,6 +42,7 @@ export const UNIT_OPERATIONS: Readonly<Record<string, (operation: UnitOperation)
   stop,
   monitor,
   restart: (operation) => activate(operation, 'restart'),
+  reload,
   'reload-agent': reload,
 };
 
@@ -48,9 +52,18 @@ const DAEMON_UNIT = 'holdfastd.service';
 const STOP = ['stop', '--no-block'];
 /** How long a monitor waits for the final result of a service that has exited. The status is clean meanwhile. */
 const ENDING_MS = 500;
+/** With less time left, a monitor reports a failed check instead of repeating it and timing out. */
+const LAST_ATTEMPT_MS = 1000;
+const INSTALLATION_POLL_MS = 1000;
 
 async function start(operation: UnitOperation): Promise<UnitOutcome> {
-  const { name, unitDirectory, session } = operation;
+  const { name, unitDirectory, session, context } = operation;
+  const invalid = invalidUnitCheck(operation);
+  if (invalid !== undefined) return { rcCode: OCF.notConfigured, problem: invalid };
+  while (isPackageManagerRunning() && (await isBeingInstalled(unitsOf(await session.read(name)), context)))
+    await session.pause(`a package manager has not finished installing ${name}`, INSTALLATION_POLL_MS);
+  const wasControlled = hasDropIn(unitDirectory, name);
+  let command = 'start';
   if (writeDropIn(unitDirectory, name)) {
     let tree = await session.read(name);
     const written = isWrapper(tree.unit) ? startedPartNames(tree.unit) : [];
@@ -58,8 +71,52 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
     if (written.length > 0) tree = await session.read(name);
     const controlled = [tree.unit, ...tree.parts.filter((each) => written.includes(each.name))];
     if (!controlled.every(hasLoadedDropIn)) await session.request(['daemon-reload']);
+    if (!wasControlled && isStray(tree, unitDirectory)) command = 'restart';
+    if (isTimer(tree.unit)) await forgetEarlierRuns(operation, tree);
   }
-  return activate(operation, 'start');
+  const outcome = await activate(operation, command);
+  return outcome.rcCode === OCF.ok ? awaitAnswer(operation, outcome) : outcome;
+}
+
+/**
+ * Whether someone else has started a service, which may then run an outdated program. One that another resource has
+ * just started as its dependency is not meant.
+ */
+function isStray(tree: UnitTree, unitDirectory: string): boolean {
+  const { WantedBy, RequiredBy, BoundBy, TriggeredBy } = tree.unit;
+  const isRunning = servingUnits(tree).some(
+    (each) => each.name.endsWith('.service') && processesOf(each).length > 0,
+  );
+  const parts = namesOf(tree.parts);
+  const starters = [WantedBy, RequiredBy, BoundBy, TriggeredBy]
+    .flatMap(unitsIn)
+    .filter((each) => !parts.includes(each));
+  return isRunning && !starters.some((each) => hasDropIn(unitDirectory, each));
+}
+
+/**
+ * With `Persistent=true`, a timer makes up for the runs that this host has missed, although other nodes have made them.
+ * A failure of the job on this host is as outdated.
+ */
+async function forgetEarlierRuns({ name, session }: UnitOperation, { unit, parts }: UnitTree): Promise<void> {
+  if (unit.Persistent === 'yes' && isDown(unit)) {
+    const { code, stderr } = await session.request(['clean', '--what=state'], name);
+    if (code !== 0) throw new Error(`its last run could not be forgotten: ${stderr.trim()}`);
+  }
+  const failed = parts.filter(({ ActiveState }) => ActiveState === 'failed');
+  if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
+}
+
+/** Waits until a started service passes its checks, or has ended. */
+async function awaitAnswer(operation: UnitOperation, started: UnitOutcome): Promise<UnitOutcome> {
+  const { name, session } = operation;
+  for (let outcome = started; ; ) {
+    const problem = await unansweredCheck(operation);
+    if (problem === undefined) return outcome;
+    await session.pause(problem);
+    outcome = outcomeOfStart(await session.read(name));
+    if (outcome.rcCode !== OCF.ok) return outcome;
+  }
 }
 
 async function activate({ name, session }: UnitOperation, command: string): Promise<UnitOutcome> {
@@ -76,7 +133,8 @@ async function activate({ name, session }: UnitOperation, command: string): Prom
 
 function outcomeOfStart(tree: UnitTree): UnitOutcome {
   const verdict = verdictOf(tree);
-  if (verdict.rcCode === OCF.ok) return { rcCode: OCF.ok, mainPid: watchedProcessOf(tree) };
+  if (verdict.rcCode === OCF.ok || verdict.rcCode === OCF.degraded)
+    return { rcCode: OCF.ok, mainPid: watchedProcessOf(tree) };
   // systemd forgets an inactive unit at once, and with it which of the two it was.
   const problem = `${verdict.subject.name} is not active after its start: a condition has skipped it, or it has exited`;
   return { problem, ...verdict, rcCode: OCF.error };
@@ -97,6 +155,11 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
     if (first === undefined) {
       await release(operation, tree);
       return { rcCode: OCF.ok };
+    }
+    // A run of a timer's job may finish by itself, unless too little time would be left to end it.
+    if (isTimer(tree.unit) && isStopped(tree.unit) && !isPastHalfTime(operation)) {
+      await session.pause(`${first.name} is still running`);
+      continue;
     }
     // The job is waiting, or a socket or a package upgrade has replaced it or has started the unit again.
     const unmoved = remaining.filter((each) =>
@@ -140,6 +203,7 @@ async function release({ name, unitDirectory, session }: UnitOperation, tree: Un
 async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
   const { run, name, session, context } = operation;
   let endingSinceMs: number | undefined;
+  let isUpgraded = false;
   for (;;) {
     const tree = await session.read(name);
     const mainPid = watchedProcessOf(tree);
@@ -149,10 +213,38 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
     // A failed unit appears to run for a moment, and one that is being restarted by hand appears to be stopped.
     const isExiting = context.isSettling(mainPid) && !units.every(isDown) && !isOverdue;
     const isRestarting = units.some((each) => isDown(each) && hasJob(each));
-    if (!(isExiting || isRestarting) || isPastHalfTime(operation))
-      return { ...(run.intervalMs === 0 ? probeVerdictOf(tree) : verdictOf(tree)), mainPid };
-    await session.pause(`${name} is changing its state`);
+    if ((isExiting || isRestarting) && !isPastHalfTime(operation)) {
+      await session.pause(`${name} is changing its state`);
+      continue;
+    }
+    if (run.intervalMs === 0) return { ...probeVerdictOf(tree), mainPid };
+    const verdict = verdictOf(tree);
+    if (run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };
+    isUpgraded ||= isStoppedByRequest(tree) && isPackageManagerRunning();
+    // The daemon has the service started elsewhere meanwhile. Its stop here cancels this monitor.
+    if (isUpgraded && verdict.rcCode !== OCF.ok && isPastHalfTime(operation))
+      return { rcCode: OCF.degraded, problem: `a package manager has stopped ${name}` };
+    if (verdict.rcCode !== OCF.ok && !isUpgraded) return { ...verdict, mainPid };
+    const problem =
+      verdict.rcCode === OCF.ok ? await unansweredCheck(operation) : `${name} is being upgraded`;
+    if (problem === undefined) return { ...verdict, mainPid };
+    // A service that has just been restarted by hand or by a package's script needs time to listen.
+    const isNew = units.some((each) => hasJob(each) || activeForMs(each) < run.timeoutMs);
+    if (verdict.rcCode === OCF.ok && (!isNew || context.remainingMs() < LAST_ATTEMPT_MS))
+      return { rcCode: OCF.error, problem, mainPid };
+    await session.pause(problem);
   }
+}
+
+/** Whether a unit was told to stop. A crash leaves it failed, and an exit leaves it without a job. */
+function isStoppedByRequest(tree: UnitTree): boolean {
+  return servingUnits(tree).some(
+    (each) => each.ActiveState === 'inactive' || (each.ActiveState === 'deactivating' && hasJob(each)),
+  );
+}
+
+function activeForMs({ ActiveEnterTimestampMonotonic }: UnitProperties): number {
+  return Number(process.hrtime.bigint() / 1_000_000n) - Number(ActiveEnterTimestampMonotonic) / 1000;
 }
 
 function unitsOf({ unit, parts }: UnitTree): UnitProperties[] {

@@ -24,6 +24,26 @@ const PROPERTIES = [
   'Requires',
   'BindsTo',
   'TriggeredBy',
+  'Triggers',
+  'RequiredBy',
+  'BoundBy',
+  'Persistent',
+  'ActiveEnterTimestampMonotonic',
+  'ExecStartPre',
+  'User',
+  'Group',
+  'DynamicUser',
+  'Environment',
+  'EnvironmentFiles',
+  'WorkingDirectory',
+  'RootDirectory',
+  'RootImage',
+  'BindPaths',
+  'BindReadOnlyPaths',
+  'StateDirectory',
+  'CacheDirectory',
+  'LogsDirectory',
+  'Where',
 ] as const;
 
 type Property = (typeof PROPERTIES)[number];
@@ -45,11 +65,14 @@ export function parseUnits(names: readonly string[], output: string): UnitProper
 }
 
 function parseUnit(name: string, paragraph: string): UnitProperties {
-  const lines = paragraph.split('\n');
-  // A property such as ExecStart has one line for each of its values.
-  const valuesOf = (key: Property) =>
-    lines.flatMap((line) => (line.startsWith(`${key}=`) ? line.slice(key.length + 1) : []));
-  const values = Object.fromEntries(PROPERTIES.map((key) => [key, valuesOf(key).join('\n')]));
+  const shown = new Map<string, string>();
+  for (const line of paragraph.split('\n')) {
+    const at = line.indexOf('=');
+    const [key, value] = [line.slice(0, at), line.slice(at + 1)];
+    // A property such as ExecStart has one line for each of its values.
+    shown.set(key, shown.has(key) ? `${shown.get(key)}\n${value}` : value);
+  }
+  const values = Object.fromEntries(PROPERTIES.map((key) => [key, shown.get(key) ?? '']));
   return { name, ...(values as Record<Property, string>) };
 }
 

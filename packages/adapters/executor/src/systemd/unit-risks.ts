@@ -2,7 +2,7 @@ import type { UnitRisk } from '@holdfast/model';
 import { type SystemctlQuery, showUnits } from './known-units.ts';
 import { unitOf } from './unit-name.ts';
 import { isDown, startedNames, type UnitProperties, unitsIn } from './unit-properties.ts';
-import { instancePattern, isWrapper, startedPartNames } from './wrapper-unit.ts';
+import { instancePattern, isWrapper, startedPartNames, workingPartNames } from './wrapper-unit.ts';
 
 type Units = ReadonlyMap<string, UnitProperties>;
 type Finding = Omit<UnitRisk, 'agent'>;
@@ -17,10 +17,26 @@ export async function unitRisks(
   agents: readonly string[],
   configured: readonly string[],
 ): Promise<UnitRisk[] | undefined> {
+  const units = await readUnits(query, agents);
+  return units && risksAmong(units, agents, configured);
+}
+
+/** Returns the units of these agents with their parts and triggers, or undefined if systemd does not respond. */
+export async function readUnits(
+  query: SystemctlQuery,
+  agents: readonly string[],
+): Promise<Units | undefined> {
   const names = agents.flatMap((each) => unitOf(each) ?? []);
   // The second step reaches the triggers of a wrapper's parts.
-  const units = await withRelatives(query, await withRelatives(query, await showUnits(query, names)));
-  if (units === undefined) return undefined;
+  return withRelatives(query, await withRelatives(query, await showUnits(query, names)));
+}
+
+/** Like `unitRisks`, for units that have been read. */
+export function risksAmong(
+  units: Units,
+  agents: readonly string[],
+  configured: readonly string[],
+): UnitRisk[] {
   const managed = new Set([...agents, ...configured].map(unitOf));
   return agents.flatMap((agent) => {
     const unit = units.get(unitOf(agent) ?? '');
@@ -34,7 +50,7 @@ export async function unitRisks(
 async function withRelatives(query: SystemctlQuery, units: Units | undefined): Promise<Units | undefined> {
   if (units === undefined) return undefined;
   const related = [...units.values()].flatMap((each) => [
-    ...startedPartNames(each),
+    ...workingPartNames(each),
     ...unitsIn(each.PartOf),
     ...unitsIn(each.TriggeredBy),
   ]);

@@ -1,7 +1,7 @@
 import { OCF } from '@holdfast/model';
 import { mainProcessOf, processesOf } from './control-group.ts';
 import { hasJob, isDown, isEnding, type UnitProperties } from './unit-properties.ts';
-import { instancePattern, isWrapper, startedPartNames } from './wrapper-unit.ts';
+import { instancePattern, isTimer, isWrapper, startedPartNames } from './wrapper-unit.ts';
 
 /** A resource's unit with its parts. */
 export interface UnitTree {
@@ -33,6 +33,7 @@ export function servingUnits({ unit, parts }: UnitTree): readonly UnitProperties
 
 /** Judges a resource: it runs if all of its serving units run, and has stopped if all have stopped. */
 export function verdictOf(tree: UnitTree): UnitVerdict {
+  if (isTimer(tree.unit)) return verdictOfTimer(tree);
   const verdicts = servingUnits(tree).map(verdictOfUnit);
   const [first] = verdicts;
   if (first === undefined) {
@@ -53,7 +54,8 @@ export function verdictOf(tree: UnitTree): UnitVerdict {
 export function probeVerdictOf(tree: UnitTree): UnitVerdict {
   const verdict = verdictOf(tree);
   const isActive =
-    verdict.rcCode === OCF.error && servingUnits(tree).some((each) => processesOf(each).length > 0);
+    verdict.rcCode === OCF.error &&
+    (isTimer(tree.unit) ? tree.parts : servingUnits(tree)).some((each) => processesOf(each).length > 0);
   return isActive ? { ...verdict, rcCode: OCF.degraded } : verdict;
 }
 
@@ -82,6 +84,21 @@ function isOptional(part: UnitProperties): boolean {
   if (part.ActiveState !== 'inactive' || !isStopped(part)) return false;
   const wasSkipped = part.ConditionResult === 'no' && Number(part.ConditionTimestampMonotonic) > 0;
   return wasSkipped || (part.Type === 'oneshot' && part.RemainAfterExit === 'no');
+}
+
+/** A failed job is no failure of its timer: restarting or moving the timer would not repeat the run. */
+function verdictOfTimer({ unit, parts }: UnitTree): UnitVerdict {
+  const verdict = verdictOfUnit(unit);
+  const running = parts.find((job) => !isDown(job));
+  if (verdict.rcCode === OCF.notRunning && running)
+    return {
+      rcCode: OCF.error,
+      subject: unit,
+      problem: `${unit.name} is stopped, but ${running.name} is running`,
+    };
+  const failed = parts.find(({ ActiveState }) => ActiveState === 'failed');
+  if (verdict.rcCode !== OCF.ok || !failed) return verdict;
+  return { rcCode: OCF.degraded, subject: failed, problem: 'the last run has failed' };
 }
 
 function verdictOfUnit(subject: UnitProperties): UnitVerdict {

@@ -6,9 +6,11 @@ const NO_WORK = /^\{ path=(?:\S*\/)?(?:true|echo) ;/;
 
 /**
  * Returns the units that belong to a unit without a process of its own. A stop propagates to them, but systemctl does
- * not wait for them, and their failure does not propagate back. See `PartOf=` in systemd.unit(5).
+ * not wait for them, and their failure does not propagate back. See `PartOf=` in systemd.unit(5). The part
+ * of a timer is its job.
  */
 export function partNames(unit: UnitProperties): string[] {
+  if (isTimer(unit)) return unitsIn(unit.Triggers);
   return unit.Type === 'oneshot' || unit.name.endsWith('.target') ? unitsIn(unit.ConsistsOf).sort() : [];
 }
 
@@ -23,6 +25,7 @@ export function startedPartNames(unit: UnitProperties): string[] {
  * One with a command of its own, such as nfs-server.service, is a service even if a part fails.
  */
 export function isWrapper(unit: UnitProperties): boolean {
+  if (isTimer(unit)) return false;
   const works = unit.ExecStart.split('\n').some((line) => line !== '' && !NO_WORK.test(line));
   if (works) return false;
   if (startedPartNames(unit).length > 0) return true;
@@ -33,4 +36,13 @@ export function isWrapper(unit: UnitProperties): boolean {
 /** Returns the name of the units that a wrapper stands for, with a placeholder for the instance. */
 export function instancePattern({ name }: Pick<UnitProperties, 'name'>): string {
   return name.replace(/\.service$/, '@INSTANCE');
+}
+
+export function isTimer({ name }: Pick<UnitProperties, 'name'>): boolean {
+  return name.endsWith('.timer');
+}
+
+/** Returns the other units that do a unit's work: the parts that it starts, or the job of a timer. */
+export function workingPartNames(unit: UnitProperties): string[] {
+  return isTimer(unit) ? partNames(unit) : startedPartNames(unit);
 }

@@ -85,13 +85,21 @@ function refuseRemote({ provider, type }: Primitive, meta: readonly Pair[]): voi
     throw usageError(`remote nodes and guest nodes are not supported; ${REMOTE_ALTERNATIVE}`);
 }
 
+/** Whether a parameter is one of the checks that Holdfast adds to systemd units. */
+function isUnitCheck(agentClass: string | undefined, name: string): boolean {
+  return agentClass === 'systemd' && /^ready_(?:http|tcp|command|timeout)$/.test(name);
+}
+
 /** Rejects parameters if the agent takes none, and duplicates of unique ones. @throws HoldfastError USAGE */
 function checkParameters(
   draft: ConfigurationDraft,
   { id, class: agentClass, provider, type, params }: Primitive,
   unique: readonly string[] | undefined,
 ): void {
-  if (unique === undefined && params.length > 0)
+  if (
+    unique === undefined &&
+    params.some(({ pairs }) => pairs.some(({ name = '' }) => !isUnitCheck(agentClass, name)))
+  )
     throw usageError(`${agentClass}:${type} takes no parameters`);
   for (const each of draft.objects()) {
     if (each.kind !== 'primitive') continue;
@@ -197,7 +205,11 @@ export function updateResource({ words, options }: PcsArguments, kind: 'resource
         const { primitive } = found;
         refuseRemote(primitive, meta);
         const takesNone = ['lsb', 'service', 'systemd'].includes(primitive.class ?? '');
-        if (takesNone && !options.has('force') && pairs.some(([, value]) => value !== null))
+        if (
+          takesNone &&
+          !options.has('force') &&
+          pairs.some(([name, value]) => value !== null && !isUnitCheck(primitive.class, name))
+        )
           throw usageError(`${primitive.class}:${primitive.type} takes no parameters`);
         const next = {
           params: assignPairs(primitive.params, pairs),

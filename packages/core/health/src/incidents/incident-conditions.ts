@@ -58,6 +58,8 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   ADDRESS_OUTDATED: 'warning',
   DATABASE_DEGRADED: 'warning',
   REPLICA_WARNING: 'warning',
+  NODE_NOT_READY: 'warning',
+  FILES_DIFFER: 'warning',
   DRBD_DISCONNECTED: 'warning',
   DRBD_DISK_DEGRADED: 'warning',
   DRBD_STATE_UNKNOWN: 'warning',

@@ -51,6 +51,13 @@ export interface PolicyAnswer {
   readonly exhausted?: Readonly<Record<string, Exhaustion>>;
   /** The nodes that a resource avoids after a crash loop. Default: none. */
   readonly avoided?: readonly { readonly node: string; readonly instance: string }[];
+  /** The findings of the nodes that could otherwise take over a resource. Default: none. */
+  readonly unready?: readonly {
+    readonly node: string;
+    readonly resource: string;
+    readonly obstacle: string;
+    readonly isAhead: boolean;
+  }[];
   /** The starts that only wait for the backoff of a crash loop. Default: none. */
   readonly delayedStarts?: readonly { readonly node: string; readonly instance: string }[];
   /** Warnings about configuration that the policy engine limited or ignored. Default: none. */
@@ -110,11 +117,21 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     fenceReasons: fenced,
     stopFencings: result.state.newStopFencings.filter(({ node }) => Object.hasOwn(fenced, node)),
     avoided: result.state.avoided.map(({ id, node }) => ({ node: node.name, instance: id })),
+    ...unreadyNodes(result),
     delayedStarts: delayedStarts(result.state),
     exhausted: exhaustedResources(result),
     warnings: result.warnings,
     explanation: { decisions: result.decisions, resources: result.explanation, warnings: result.warnings },
   };
+}
+
+function unreadyNodes({ state }: PolicyResult): Pick<PolicyAnswer, 'unready'> {
+  const unready = state.unready.map(({ id, node, ...finding }) => ({
+    ...finding,
+    resource: id,
+    node: node.name,
+  }));
+  return unready.length === 0 ? {} : { unready };
 }
 
 function uniqueInstances({ state }: PolicyResult): string[] {

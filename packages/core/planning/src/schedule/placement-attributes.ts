@@ -3,6 +3,7 @@ import {
   type Configuration,
   type ConfiguredNode,
   isReplicationRecord,
+  UNREADY_ATTRIBUTE,
 } from '@holdfast/model';
 
 /** Prefixes of the node attributes that the policy engine reads regardless of the configuration. */
@@ -14,6 +15,7 @@ const BUILT_IN_NAMES = new Set([
   'terminate',
   'site-name',
   'resource-discovery-enabled',
+  UNREADY_ATTRIBUTE,
 ]);
 /** Configuration fields that name a node attribute, in rules, colocations and fencing levels. */
 const NAMING = new Set(['attribute', 'scoreAttribute', 'nodeAttribute', 'targetAttribute']);

@@ -93,6 +93,15 @@ export class ClusterState {
   readonly failedOperations: FailedOperation[] = [];
   /** The nodes that a resource avoids after a crash loop, by history id. */
   avoided: readonly { readonly id: string; readonly node: NodeInstance }[] = [];
+  /** The findings of the nodes that could otherwise take over a resource. */
+  readonly unready: {
+    readonly id: string;
+    readonly node: NodeInstance;
+    readonly obstacle: string;
+    readonly isAhead: boolean;
+  }[] = [];
+  /** The instances that are to be stopped without regard to the resource's other instance. They count as inactive. */
+  readonly strays: { readonly resource: ResourceInstance; readonly node: NodeInstance }[] = [];
   /** The fencings for failed stops that the input does not list yet. */
   readonly newStopFencings: Required<StopFencing>[] = [];
   /** Recorded operations whose comparison with the configuration is deferred until after assignment. */

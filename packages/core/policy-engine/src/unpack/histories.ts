@@ -1,4 +1,5 @@
 import { type NodeState, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
@@ -157,6 +158,7 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
     const isStuck = reading.onFail === 'block' && isBrokenAgent(state, reading.lastFailure);
     if (isStuck && node.online && !node.unclean) leaveAlone(resource);
     const onFail = isStuck ? 'ignore' : limitStopFencing(state, resource, node, reading.onFail);
+    if (onFail === 'ignore' && isStray(state, resource, node)) setAsideStray(state, resource, node);
     applyHistoryState(context, resource, node, onFail);
   }
   const wanted = targetRole(resource);
@@ -168,6 +170,28 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
   return (
     isAbsent && !resource.removed && !resource.top(true).isCollective && !agentChanged(resource, history)
   );
+}
+
+/** Whether the instance whose history has just been read is to be stopped by itself, instead of by `multiple-active`. */
+function isStray(state: ClusterState, resource: ResourceInstance, node: NodeInstance): boolean {
+  if (resource.role <= Role.stopped || !resource.managed || node.maintenance) return false;
+  if (resource.meta.has('multiple-active')) return false;
+  return (node.status?.restrictions ?? []).some(
+    (each) =>
+      each.kind === 'stray' &&
+      each.resource === resource.id &&
+      !state.nodesByName.get(each.owner)?.maintenance,
+  );
+}
+
+function setAsideStray(state: ClusterState, resource: ResourceInstance, node: NodeInstance): void {
+  state.strays.push({ resource, node });
+  resource.role = Role.stopped;
+  resource.degraded = false;
+  // Its stop is no step of the resource, and must not show as one.
+  if (resource.pendingNode !== node) return;
+  resource.pendingNode = undefined;
+  resource.pendingTask = undefined;
 }
 
 function leaveAlone(resource: ResourceInstance): void {

@@ -13,6 +13,7 @@ const BANS: Readonly<Record<BanReason, string>> = {
   drained: 'the node is drained',
   migrating: 'it is being migrated to another node',
   'held-elsewhere': 'another node holds it',
+  upgrading: 'a package manager has stopped it there, and is still running',
 };
 
 const HOLDS: Readonly<Record<HoldReason, (node: string) => string>> = {
@@ -58,7 +59,7 @@ function restrict(
       hold(state, instance, HOLDS[restriction.reason](node.name), restriction.role);
     else if (!instance.runningOn.includes(node)) continue;
     else if (restriction.kind === 'keep') keepInPlace(instance, 'its live migration has failed');
-    else instance.allowMigrate = false;
+    else if (restriction.kind === 'no-migration') instance.allowMigrate = false;
   }
 }
 

@@ -56,7 +56,8 @@ export function obstacleToBegin(
   const devices = new Set(status.resources.filter((each) => !isService(each)).map(({ id }) => id));
   const lost = stops.find(({ resource }) => !devices.has(resource));
   if (lost === undefined) return undefined;
-  const effect = lost.unpromoted ? 'would have no promoted instance' : 'would not run';
+  const absent = lost.lacksReadyNode ? 'would have no ready node' : 'would not run';
+  const effect = lost.unpromoted ? 'would have no promoted instance' : absent;
   return `${lost.resource} ${effect} without ${node}${lost.reason ? ` (${lost.reason})` : ''}`;
 }
 

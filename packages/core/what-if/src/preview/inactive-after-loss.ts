@@ -1,5 +1,5 @@
 import type { ClusterInformation } from '@holdfast/model';
-import { unpackCluster } from '@holdfast/policy-engine';
+import { UNREADY_SOURCE, unpackCluster } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { withWholeBundles } from './bundle-containers.ts';
 import { whyInactive } from './compute-preview.ts';
@@ -47,8 +47,17 @@ function asInactive(
     if (!settled) return [{ resource }];
     // The reason against the lost node goes without saying.
     const lost = settled.last.state.nodes.map(({ name }) => name).filter((name) => !isSurvivor(name));
-    return [{ resource, ...whyInactive(resource, settled.last, lost, true) }];
+    const why = whyInactive(resource, settled.last, lost, true);
+    return [{ resource, ...why, ...(lacksReadyNode(resource, settled) && { lacksReadyNode: true }) }];
   }
   if (!promotable || promoted.some(isSurvivor)) return [];
   return [{ resource, unpromoted: true, ...(settled ? whyUnpromoted(resource, settled.last) : {}) }];
+}
+
+function lacksReadyNode(resource: string, { last }: Settled): boolean {
+  if (last.state.unready.length === 0) return false;
+  const { nodes = [] } = last.explanation.find((each) => each.resource === resource) ?? {};
+  return nodes.some(({ contributions }) =>
+    contributions.some(({ source }) => source.startsWith(UNREADY_SOURCE)),
+  );
 }

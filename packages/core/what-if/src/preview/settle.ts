@@ -46,7 +46,10 @@ export function settle(input: ClusterInformation, nowSeconds: number): Settled {
   }
 }
 
-/** Like `settle`, but yields between scheduler runs. @param unfenceable a node that no device can fence */
+/**
+ * Like `settle`, but yields between scheduler runs.
+ * @param unfenceable the lost node of a forecast. No device can fence it, and only ready nodes take over.
+ */
 export function* settleStepwise(
   input: ClusterInformation,
   nowSeconds: number,
@@ -57,7 +60,11 @@ export function* settleStepwise(
   let information = input;
   let first: PolicyResult | undefined;
   for (let round = 1; ; round++) {
-    const result = computeStableTransition(information, { scores: false, nowSeconds });
+    const result = computeStableTransition(information, {
+      scores: false,
+      nowSeconds,
+      needsReadyNodes: unfenceable !== undefined,
+    });
     first ??= result;
     decisions.push(...result.decisions);
     const isDone = result.graph.synapses.every(({ action }) => action.kind === 'pseudo');

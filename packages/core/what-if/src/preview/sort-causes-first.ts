@@ -55,6 +55,8 @@ export interface InactiveResource {
   readonly resource: string;
   /** Set if the resource is active but none of its instances is promoted. @default false */
   readonly unpromoted?: true;
+  /** Set if a node could take it over, but is not ready to. */
+  readonly lacksReadyNode?: true;
   /** Why each node was rejected, or why no instance can be promoted. */
   readonly reason?: string;
 }

@@ -17,16 +17,23 @@ export async function redundancyWarnings(
   preview: () => Promise<Preview | undefined>,
 ): Promise<string[]> {
   const startMs = performance.now();
-  const { forecast = [], resources } = await client.status();
+  const { forecast = [], resources, readiness = [] } = await client.status();
   const survivable = forecast.filter(({ quorum }) => quorum);
   // Standby stops a replica even though the node keeps its vote, so replicated data is checked in any case.
   const hasReplicas = resources.some(({ agent }) => REPLICATING_AGENTS.test(agent));
-  const { now, after } = (survivable.length > 0 || hasReplicas ? await preview() : undefined) ?? {};
+  const unready = readiness.filter(({ state }) => state === 'unready');
+  const isNeeded = survivable.length > 0 || hasReplicas || unready.length > 0;
+  const { now, after } = (isNeeded ? await preview() : undefined) ?? {};
   if (now === undefined || after === undefined) return [];
   const online = new Set(after.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name));
-  const { nodeLossForecast: lossesIn } = await import('@holdfast/what-if');
+  const { computePreview, nodeLossForecast: lossesIn } = await import('@holdfast/what-if');
   const losses = lossesIn(after);
   const found = [...standbyRisks(now, after, Date.now()), ...drbdStandbyRisks(resources, { now, after })];
+  for (const { kind, subject, to = '' } of unready.length > 0 ? computePreview(now, after).steps : []) {
+    const finding = unready.find(({ resource, nodes }) => resource === subject && nodes.includes(to));
+    if (finding && ['move', 'migrate', 'start'].includes(kind))
+      found.push(`${subject} will be started on ${to}, which is not ready for it: ${finding.reason}`);
+  }
   for (const loss of survivable) {
     if (!online.has(loss.member) || performance.now() - startMs > BUDGET_MS) continue;
     const known = new Set(loss.stops.map(({ resource }) => resource));

@@ -12,6 +12,7 @@ import {
 } from '@holdfast/model';
 import { checkAgentFiles } from './check-agent-files.ts';
 import { checkLossyLinks } from './check-lossy-links.ts';
+import { checkReadiness } from './check-readiness.ts';
 import { checkRedis } from './check-redis.ts';
 import { checkSecrets } from './check-secrets.ts';
 import { checkSelinux } from './check-selinux.ts';
@@ -39,6 +40,7 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkSelinux,
     checkAgents,
     checkUnits,
+    checkReadiness,
     checkRedis,
     checkSecrets,
     checkFencing,

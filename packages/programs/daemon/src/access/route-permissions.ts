@@ -64,6 +64,7 @@ const BY_NAME: Readonly<Record<keyof ControlApi, RoutePermission>> = {
   drill: ['write', 'start or schedule drills'],
   drillStop: ['write', 'stop drills'],
   images: ['write', 'pull container images'],
+  reload: ['write', 'reload services'],
   witnessStore: ['write', 'test an object store'],
   addPageToken: ['write', 'create dashboard tokens'],
   revokePageToken: ['write', 'revoke dashboard tokens'],

@@ -15,6 +15,7 @@ import {
 import type { AccessControl } from '../access/access-control.ts';
 import { withAgentCheck } from '../agents/check-change.ts';
 import { readImageRequest } from '../agents/image-puller.ts';
+import { readReloadRequest } from '../agents/service-reloader.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { dashboardAuthRoutes } from '../dashboard/dashboard-auth-routes.ts';
 import type { DroppedPeers } from '../development/simulated-partition.ts';
@@ -119,6 +120,10 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     [CONTROL_PATHS.images]: async (body) => ({
       ok: true,
       value: await membership.running.pullImage(readImageRequest(body)),
+    }),
+    [CONTROL_PATHS.reload]: async (body) => ({
+      ok: true,
+      value: await membership.running.reload(readReloadRequest(body)),
     }),
     ...historyRoutes(history),
     ...dashboardAuthRoutes({

@@ -23,6 +23,8 @@ import {
   type MemberTiming,
   type PageAuthority,
   type PageToken,
+  type ReloadReport,
+  type ReloadRequest,
   type StatusReport,
   type StoreTrialRequest,
   type StoreTrialsReport,
@@ -201,6 +203,7 @@ export class Member implements MeasuredMember {
       onReplaced: (error) => this.exclude(error),
     });
     const request = (apiRequest: ApiRequest) => this.request(apiRequest);
+    const metadataOf = async (agent: string) => (await runners.describe([agent]))[0]?.metadata;
     const linked = () => linkedPeers(this.links());
     const relay = new RequestRelay({ transport, peers: () => this.#peers.peers, linked });
     this.#relay = relay;
@@ -214,6 +217,8 @@ export class Member implements MeasuredMember {
       relay,
       history: options.history,
       drills: () => this.observers.drills,
+      answerFiles: (bytes) => this.observers.readiness.answer(bytes),
+      metadataOf,
       cluster: () => this.seen,
       linkQuality: () => this.early.linkQuality(),
       unrecordedAddresses: () => this.#addresses.unrecorded,
@@ -243,6 +248,7 @@ export class Member implements MeasuredMember {
       early: this.early,
       monitors: agents,
       runner: runners.alerts,
+      metadataOf,
       publish: peers.publish,
       queryPeer: (request) => this.queryPeer(request),
     });
@@ -344,6 +350,10 @@ export class Member implements MeasuredMember {
 
   pullImage(request: ImageRequest): Promise<ImageReport> {
     return this.#peerRequests.images.request(request);
+  }
+
+  reload(request: ReloadRequest): Promise<ReloadReport> {
+    return this.#peerRequests.reloads.request(request);
   }
 
   checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {

@@ -8,13 +8,20 @@ import type { AlertRunner, Transport } from '@holdfast/ports';
 import { type StatusReport, type StatusWarning, warningFields, warningsOf } from '@holdfast/protocol';
 import { CertificateWatcher } from '../dashboard/certificate-watcher.ts';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
-import { hostUnitRisks } from '../machines/host-unit-risks.ts';
-import { UnitRiskWatcher } from '../machines/unit-risk-watcher.ts';
+import { systemctlQuery } from '../machines/host-unit-risks.ts';
 import type { NodeCore } from '../member/node-core.ts';
+import { ReadinessWatcher } from '../readiness/readiness-watcher.ts';
+import { FILES_PROTOCOL } from '../readiness/same-files.ts';
+import { UnitWatcher } from '../readiness/unit-watcher.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
 import { readBootId } from './boot-id.ts';
 import type { MemberOptions } from './member-options.ts';
 import type { Observer } from './observer.ts';
+
+const UNITS = 'the check of systemd units';
+const READINESS = 'the checks of readiness';
+/** How long a background check waits for systemd or a peer. Nobody waits for its result. */
+const CHECK_TIMEOUT_MS = 20_000;
 
 /** The parts of the running node that the observers use. */
 export interface ObservedNode {
@@ -23,6 +30,7 @@ export interface ObservedNode {
   readonly early: EarlyWarningMonitor;
   readonly monitors: OutOfBandRunner;
   readonly runner: AlertRunner;
+  readonly metadataOf: (agent: string) => Promise<string | null | undefined>;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly queryPeer: Transport['request'];
 }
@@ -32,6 +40,7 @@ export class Observers {
   readonly alerts: AlertDispatcher;
   readonly drills: DrillCoordinator;
   readonly incidents: IncidentManager;
+  readonly readiness: ReadinessWatcher;
   /** Each observer, with the name under which its exceptions are reported. */
   readonly #all: readonly (readonly [string, Observer])[];
   readonly #options: MemberOptions;
@@ -93,10 +102,24 @@ export class Observers {
       wallMs: () => seen.timeMs?.() ?? Date.now(),
       onOutage: (outage) => this.incidents.reportOutage(outage),
     });
-    const units = new UnitRiskWatcher({
+    const onReadinessError = (error: unknown) => options.faults.report(READINESS, error);
+    const units = new UnitWatcher({
       seen,
-      risksOf: (agents, all) => hostUnitRisks(runner, agents, all),
-      onChange: (warnings) => options.faults.onUnitWarnings(warnings),
+      query: () => systemctlQuery(runner, CHECK_TIMEOUT_MS),
+      onRisks: (warnings) => options.faults.onUnitWarnings(warnings),
+      onUpgrade: () => void this.readiness.publish().catch(onReadinessError),
+      onError: (error) => options.faults.report(UNITS, error),
+    });
+    this.readiness = new ReadinessWatcher({
+      seen,
+      units,
+      runner,
+      runAgent: (run) => node.monitors.runOutOfBand(run),
+      metadataOf: node.metadataOf,
+      missing: (agents) => adapters.missingAgents(configuration, agents),
+      askPeer: (to, bytes) =>
+        node.queryPeer({ to, protocol: FILES_PROTOCOL, bytes, timeoutMs: CHECK_TIMEOUT_MS }),
+      onError: onReadinessError,
     });
     this.#all = [
       ['alerts', this.alerts],
@@ -107,7 +130,8 @@ export class Observers {
       ['drills', this.drills],
       ['early warnings', node.early],
       ['the DRBD watcher', new DrbdWatcher({ seen, runner })],
-      ['the check of systemd units', units],
+      [UNITS, units],
+      [READINESS, this.readiness],
       ['the check of the certificate', certificateWatcher(options)],
       ['gossip', options.faults],
     ];

@@ -19,6 +19,8 @@ import {
   type MachineFacts,
   type MachinesReport,
   RELAY_PROTOCOL,
+  RELOAD_PROTOCOL,
+  RELOAD_TIMEOUT_MS,
   STANDING_PROTOCOL,
   STORE_TRIAL_PROTOCOL,
   type StoreTrialRequest,
@@ -27,6 +29,7 @@ import {
 import { AgentDirectory } from '../agents/agent-directory.ts';
 import { decodeAgentsReport, decodeAgentsRequest } from '../agents/agents-messages.ts';
 import { ImagePuller } from '../agents/image-puller.ts';
+import { ServiceReloader } from '../agents/service-reloader.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { identityStatusOf } from '../join/identity-check.ts';
 import { encodeJson, handleJoinRequest } from '../join/join-requests.ts';
@@ -35,6 +38,7 @@ import { INSPECT_TIMEOUT_MS, inspectData } from '../machines/inspect-data.ts';
 import { MachineDirectory, type MachineQuery } from '../machines/machine-directory.ts';
 import { machineFacts } from '../machines/machine-facts.ts';
 import { hostRedisRisks } from '../machines/redis-persistence.ts';
+import { FILES_PROTOCOL } from '../readiness/same-files.ts';
 import { checkSecrets } from '../secrets/check-secrets.ts';
 import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
 import type { MemberAdapters } from './member-adapters.ts';
@@ -54,6 +58,10 @@ export interface PeerRequestsOptions {
   readonly relay: RequestRelay;
   readonly history: History;
   readonly drills: () => DrillCoordinator;
+  /** Answers a standby that compares its files. */
+  readonly answerFiles: (bytes: Uint8Array) => Promise<Uint8Array>;
+  /** Returns the metadata of an installed agent. */
+  readonly metadataOf: (agent: string) => Promise<string | null | undefined>;
   readonly linkQuality: () => readonly LinkQuality[];
   /** Returns the addresses in this node's settings, if the cluster contacts it at others. */
   readonly unrecordedAddresses: () => readonly string[] | undefined;
@@ -81,6 +89,7 @@ const IMAGE_TIMEOUT_MS = 6_000;
 /** Direct requests between daemons that bypass the node core: agents, host information, drills, history. */
 export class PeerRequests {
   readonly images: ImagePuller;
+  readonly reloads: ServiceReloader;
   readonly #options: PeerRequestsOptions;
   readonly #agents: AgentDirectory;
   readonly #machines: MachineDirectory;
@@ -117,6 +126,17 @@ export class PeerRequests {
       queryPeer: (to, bytes) =>
         relay.request({ to, protocol: IMAGE_PROTOCOL, bytes, timeoutMs: IMAGE_TIMEOUT_MS }),
     });
+    this.reloads = new ServiceReloader({
+      cluster: options.cluster,
+      metadataOf: options.metadataOf,
+      queryPeer: (to, bytes) =>
+        relay.request({
+          to,
+          protocol: RELOAD_PROTOCOL,
+          bytes,
+          timeoutMs: RELOAD_TIMEOUT_MS + AGENTS_CHECK_TIMEOUT_MS,
+        }),
+    });
     this.#stores = new ObjectStoreChecks({
       self,
       clusterUuid,
@@ -149,6 +169,8 @@ export class PeerRequests {
       return encodeJson(await this.#agents.ofThisMachine(decodeAgentsRequest(bytes)));
     if (protocol === MACHINE_PROTOCOL) return this.#machines.handleRequest(bytes);
     if (protocol === IMAGE_PROTOCOL) return this.images.handleRequest(bytes);
+    if (protocol === RELOAD_PROTOCOL) return this.reloads.handleRequest(bytes);
+    if (protocol === FILES_PROTOCOL) return this.#options.answerFiles(bytes);
     if (protocol === STORE_TRIAL_PROTOCOL) return this.#stores.handleRequest(bytes);
     if (protocol === STANDING_PROTOCOL) {
       const peer = peers().find(({ name }) => name === from);

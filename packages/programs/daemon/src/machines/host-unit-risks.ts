@@ -1,4 +1,4 @@
-import { runningSystemctl, unitRisks } from '@holdfast/executor';
+import { runningSystemctl, type SystemctlQuery, unitRisks } from '@holdfast/executor';
 import { type Configuration, namedAgents, type UnitRisk } from '@holdfast/model';
 import type { AlertRunner } from '@holdfast/ports';
 
@@ -12,10 +12,19 @@ export async function hostUnitRisks(
   agents: readonly string[],
   configuration: Configuration | undefined,
 ): Promise<UnitRisk[] | undefined> {
+  const query = systemctlQuery(runner, TIMEOUT_MS);
+  return query ? unitRisks(query, agents, configuration ? [...namedAgents(configuration).keys()] : []) : [];
+}
+
+/** Returns a function whose calls of systemctl share one timeout, or undefined if systemd is not running. */
+export function systemctlQuery(
+  runner: Pick<AlertRunner, 'run'>,
+  totalMs: number,
+): SystemctlQuery | undefined {
   const file = runningSystemctl();
-  if (file === undefined) return [];
-  const deadlineMs = performance.now() + TIMEOUT_MS;
-  const query = async (args: readonly string[]) => {
+  if (file === undefined) return undefined;
+  const deadlineMs = performance.now() + totalMs;
+  return async (args) => {
     let output = '';
     const onOutput = (stdout: string): void => {
       output = stdout;
@@ -25,5 +34,4 @@ export async function hostUnitRisks(
     const problem = await runner.run({ file, args, environment: {}, ...limits, onOutput });
     return problem === undefined ? output : '';
   };
-  return unitRisks(query, agents, configuration ? [...namedAgents(configuration).keys()] : []);
 }

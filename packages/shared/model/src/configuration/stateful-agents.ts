@@ -12,9 +12,11 @@ function oneOf(...lines: readonly string[]): RegExp {
   return new RegExp(`^(?:${lines.join(' ').replaceAll(' ', '|')})$`, 'i');
 }
 
+const STORAGE = 'a filesystem or storage';
+
 const KINDS: readonly Kind[] = [
   {
-    what: 'a filesystem or storage',
+    what: STORAGE,
     agents: oneOf(
       'filesystem data-directory lvm.* clvm vdo-vol evms.* drbd zfs .*raid1? crypt iscsi.* aoetarget nvmet-.*',
       'exportfs nfsserver nfsnotify ctdb smb-share dlm controld o2cb sfex sg_persist mpathpersist linuxscsi',
@@ -53,4 +55,9 @@ export function statefulKind({ class: standard = '', type = '' }: Primitive): st
   if (standard.toLowerCase() === 'ocf') return KINDS.find(({ agents }) => agents.test(type))?.what;
   const unit = type.replace(/\.(?:service|socket)$/, '').replace(/@.*/, '');
   return KINDS.find(({ units }) => units.test(unit))?.what;
+}
+
+/** Whether an agent is known to manage a file system or a storage device. */
+export function isStorage(primitive: Primitive): boolean {
+  return statefulKind(primitive) === STORAGE;
 }

@@ -11,7 +11,9 @@ export type BanReason =
   /** The instance is being migrated to another node. */
   | 'migrating'
   /** The nodes have chosen another holder (rule 30). */
-  | 'held-elsewhere';
+  | 'held-elsewhere'
+  /** A package manager has stopped the resource there. */
+  | 'upgrading';
 
 /** Why a resource may not start on any node. */
 export type HoldReason =
@@ -42,6 +44,15 @@ export type Restriction =
       readonly role?: 'Promoted';
       readonly reason: HoldReason;
     }
+  /** The primitive starts on this node only if no other node can run it. With `isAhead`, that is only reported. */
+  | {
+      readonly kind: 'unready';
+      readonly resource: string;
+      readonly obstacle: string;
+      readonly isAhead?: true;
+    }
+  /** The instance on this node was started behind the cluster's back, while the node `owner` had the primitive. */
+  | { readonly kind: 'stray'; readonly resource: string; readonly owner: string }
   /** The primitive stays on this node, because its live migration has failed. */
   | { readonly kind: 'keep'; readonly resource: string }
   /** The primitive or, without one, every resource leaves this node by a stop instead of a live migration. */

@@ -68,6 +68,14 @@ preference for that node does not count. Set the attribute on the resource that 
 neither a failover nor \`holdfast resource move\`. Pacemaker has no such attribute.`,
     example: `${WEB} meta move-back-after=10min\nlocation web-prefers-n1 web 100: n1`,
   },
+  'same-files': {
+    values: 'paths',
+    byDefault: 'none',
+    meaning: `The files and directories whose content must be the same on every node that could take over, separated by spaces. A
+path after \`!\` is left out. The files of a systemd unit below \`/etc/systemd/system\` are always compared. Pacemaker has no such
+attribute.`,
+    example: `${WEB} meta same-files="/etc/nginx /etc/ssl/shop"`,
+  },
   priority: {
     byDefault: '`0`',
     meaning: `Resources with a higher priority are placed first. If the nodes lack the [capacity](utilization.md) for all
@@ -133,7 +141,9 @@ error is not repeated. \`holdfast cluster init\` sets the value 1 in \`rsc_defau
 - \`stop_start\` stops it everywhere, and then starts it on one node.
 - \`stop_unexpected\` leaves it running on the node where it belongs, and stops it on the others.
 - \`stop_only\` stops it everywhere, and does not start it in that transition.
-- \`block\` does nothing until you stop the extra instances and run \`holdfast resource refresh\`.`,
+- \`block\` does nothing until you stop the extra instances and run \`holdfast resource refresh\`.
+
+If the attribute is not set for a systemd unit, the instance that the cluster has started keeps running, and only the others are stopped.`,
     example: `${WEB} meta multiple-active=stop_unexpected`,
   },
 };

@@ -53,6 +53,8 @@ const COMMON_META: Readonly<Record<string, ValueType>> = {
   'resource-failure-stickiness': 'score',
   provides: 'text',
   is_template: 'boolean',
+  /** Holdfast extension: the paths that must have the same content on all nodes. */
+  'same-files': 'text',
   /** A boolean for groups. Its type is frozen as `text`, because older nodes accept any value. */
   collocated: 'text',
 };

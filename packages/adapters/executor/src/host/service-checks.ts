@@ -9,6 +9,51 @@ export interface Endpoint {
   readonly port: number;
 }
 
+/** The checks of a service, as the parameters of its resource give them. */
+export interface ServiceChecks {
+  readonly ready_command?: string | undefined;
+  readonly ready_tcp?: string | undefined;
+  readonly ready_http?: string | undefined;
+}
+
+/** Runs a program with further environment variables. The code is undefined if the program did not exit by itself. */
+export type CheckRunner = (
+  file: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>>,
+) => Promise<{ readonly code?: number | null | undefined; readonly stderr: string }>;
+
+/** Returns what is wrong with the values of the checks, or undefined if they are valid. */
+export function invalidCheckIn({ ready_tcp, ready_http }: ServiceChecks): string | undefined {
+  if (ready_tcp !== undefined && parseEndpoint(ready_tcp) === undefined)
+    return `parameter ready_tcp: "${ready_tcp}" is not HOST:PORT`;
+  if (ready_http !== undefined && !(URL.canParse(ready_http) && new URL(ready_http).protocol === 'http:'))
+    return `parameter ready_http: "${ready_http}" is not an http:// URL`;
+  return undefined;
+}
+
+/**
+ * Runs valid checks in turn, and returns the problem of the first that fails.
+ * @param run runs the command within `timeoutMs`
+ */
+export async function serviceProblem(
+  { ready_command, ready_tcp, ready_http }: ServiceChecks,
+  timeoutMs: number,
+  run: CheckRunner,
+): Promise<string | undefined> {
+  if (ready_command !== undefined) {
+    // The command is passed in the environment, or a check with `pgrep -f` would find its own shell.
+    const env = { HOLDFAST_READY_COMMAND: ready_command };
+    const { code, stderr } = await run('/bin/sh', ['-c', 'eval "$HOLDFAST_READY_COMMAND"'], env);
+    if (code === undefined) return `the readiness command did not finish within ${timeoutMs} ms`;
+    if (code !== 0) return `the readiness command exited with code ${code}: ${stderr.trim()}`;
+  }
+  const endpoint = ready_tcp === undefined ? undefined : parseEndpoint(ready_tcp);
+  const problem = endpoint && (await checkTcp(endpoint, timeoutMs));
+  if (problem !== undefined || ready_http === undefined) return problem;
+  return checkHttp(new URL(ready_http), timeoutMs);
+}
+
 /** Parses `host:port`, `[v6]:port`, `:port` or `port`. Returns undefined for anything else. */
 export function parseEndpoint(text: string): Endpoint | undefined {
   const match = /^(?:\[([^\]]+)\]:|([^:]*):)?(\d{1,5})$/.exec(text.trim());

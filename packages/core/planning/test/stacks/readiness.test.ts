@@ -1,0 +1,139 @@
+// @module-tag system
+
+import { headlineOf } from '@holdfast/health';
+import { monitored, StackCluster } from '@holdfast/in-memory-cluster';
+import { findingsToText, type ReadinessFinding, UNREADY_ATTRIBUTE } from '@holdfast/model';
+import { describe, expect, test } from 'vitest';
+
+const unit = (id: string, rest = '') => `primitive ${id} systemd:${id} op monitor interval=1s ${rest}`;
+const site = (rest = '') => `${monitored('address')}\n${unit('app', rest)}\n${unit('web')}
+group site address app web\nlocation home site 100: n1\nlocation second site 50: n2`;
+
+function report(
+  cluster: StackCluster,
+  node: string,
+  resource: string,
+  state?: ReadinessFinding['state'],
+): void {
+  const value = findingsToText(state ? [{ resource, state, reason: 'it lacks /etc/key' }] : []) ?? null;
+  cluster.submit({
+    kind: 'attribute',
+    node,
+    name: UNREADY_ATTRIBUTE,
+    value,
+    lifetime: 'reboot',
+    origin: 'test',
+  });
+  cluster.run(3000);
+}
+
+const warned = (cluster: StackCluster, wanted: string) =>
+  (cluster.status().warningDetails ?? []).flatMap(({ code, nodes }) => (code === wanted ? nodes : []));
+
+describe('a node that is not ready', () => {
+  test('is named, and is passed over in a failover', () => {
+    const cluster = new StackCluster(site());
+    report(cluster, 'n2', 'web', 'unready');
+    expect([warned(cluster, 'NODE_NOT_READY'), cluster.takeInterruptions()]).toEqual([['n2'], []]);
+    cluster.load('node n1 attributes standby=on', 4000);
+    expect(cluster.where('web')).toEqual(['n3']);
+  });
+
+  test('withdraws the promise of a failover if no other is left, and is tried all the same', () => {
+    const cluster = new StackCluster(site());
+    report(cluster, 'n2', 'web', 'unready');
+    expect(headlineOf(cluster.status())).toContain('can survive');
+    report(cluster, 'n3', 'app', 'unready');
+    expect(headlineOf(cluster.status())).toContain(
+      'A failure of n1 would leave address, app and web without a ready node',
+    );
+    cluster.kill('n1', true);
+    cluster.run(15_000);
+    expect(cluster.where('web')).toEqual(['n2']);
+  });
+
+  test('is tried after the start has failed on the ready node', () => {
+    const cluster = new StackCluster(site());
+    report(cluster, 'n2', 'web', 'unready');
+    cluster.faults.set('n3 start web', 1);
+    cluster.load('node n1 attributes standby=on', 8000);
+    expect(cluster.where('web')).toEqual(['n2']);
+  });
+
+  test('takes a resource that the operator moves there', () => {
+    const cluster = new StackCluster(site());
+    report(cluster, 'n2', 'web', 'unready');
+    cluster.load('location moved site inf: n2', 4000);
+    expect(cluster.where('web')).toEqual(['n2']);
+  });
+
+  test('keeps what runs there when a colocated resource is added', () => {
+    const cluster = new StackCluster(site());
+    report(cluster, 'n1', 'extra', 'unready');
+    cluster.load(`${unit('extra')}\ncolocation beside inf: extra site`, 4000);
+    expect([cluster.takeInterruptions(), cluster.where('extra')]).toEqual([[], ['n1']]);
+  });
+
+  test.each([
+    'location never site -inf: n3',
+    `${unit('base')}\nlocation never base -inf: n3\ncolocation on inf: site base`,
+  ])('causes no warning if it could not take over anyway (%#)', (rest) => {
+    const cluster = new StackCluster(`${site()}\n${rest}`);
+    report(cluster, 'n3', 'web', 'unready');
+    expect(warned(cluster, 'NODE_NOT_READY')).toEqual([]);
+  });
+});
+
+test('newer files are named, but withdraw no promise', () => {
+  const cluster = new StackCluster(site());
+  for (const node of ['n2', 'n3']) report(cluster, node, 'web', 'ahead');
+  expect(warned(cluster, 'FILES_DIFFER')).toEqual(['n2', 'n3']);
+  expect(headlineOf(cluster.status())).toContain('can survive');
+});
+
+test('a service that an upgrade has stopped moves without a failure', () => {
+  const cluster = new StackCluster(site());
+  report(cluster, 'n1', 'app', 'upgrading');
+  expect([cluster.where('web'), cluster.status().failures]).toEqual([['n2'], []]);
+});
+
+describe('a second instance of a unit', () => {
+  function withStray(rest?: string): StackCluster {
+    const cluster = new StackCluster(site(rest));
+    cluster.host('n2').active.add('app');
+    cluster.slow.set('n2 stop app', 2000);
+    cluster.submit({ kind: 'cleanup', resource: 'app', node: 'n2', refresh: true, origin: 'test' });
+    return cluster;
+  }
+
+  test('is stopped without an interruption of the first or its dependents', () => {
+    const cluster = withStray();
+    cluster.run(6000);
+    expect([cluster.takeInterruptions(), cluster.where('app')]).toEqual([['n2 stop app'], ['n1']]);
+    expect(cluster.status().warnings.join()).toContain('app was active on more than one node');
+    expect(cluster.ownershipRecords()).not.toContain('app@n2');
+  });
+
+  test('is not adopted when the active node fails meanwhile', () => {
+    const cluster = withStray();
+    cluster.run(300);
+    cluster.kill('n1', true);
+    cluster.run(20_000);
+    const operations = cluster.takeOperations().filter((line) => line.endsWith(' app'));
+    expect([operations, cluster.where('web')]).toEqual([['n2 stop app', 'n2 start app'], ['n2']]);
+  });
+
+  test('gets its node fenced if it does not stop', () => {
+    const cluster = withStray();
+    cluster.faults.set('n2 stop app', 1);
+    cluster.run(15_000);
+    expect(cluster.fenceRuns.join()).toContain('n2');
+    expect(cluster.where('app')).toEqual(['n1']);
+  });
+
+  test('follows an explicit multiple-active', () => {
+    const cluster = withStray('meta multiple-active=stop_start');
+    cluster.run(8000);
+    expect(cluster.takeInterruptions()).toContain('n1 stop app');
+  });
+});

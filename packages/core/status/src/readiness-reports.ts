@@ -1,0 +1,86 @@
+import { findingsFromText, lastingObstacles, obstacleText, UNCHECKED_ATTRIBUTE } from '@holdfast/model';
+import {
+  type ReadinessReport,
+  type ResourceReport,
+  type StatusWarning,
+  statusWarning,
+} from '@holdfast/protocol';
+import { instanceReportsOf } from './database-health.ts';
+import type { LeaderView } from './leader-view.ts';
+import type { StatusView } from './status-view.ts';
+
+type Finding = Omit<ReadinessReport, 'nodes'> & { readonly node: string };
+
+/** Older daemons would show the list to users who may not read it. */
+const READINESS_LEVEL = 10;
+const MAX_NAMED = 3;
+
+/** Returns what the nodes have found in their rehearsals of a takeover, and the warnings about it. */
+export function readinessOf(
+  { replica: { state } }: StatusView,
+  { planner, reports }: LeaderView,
+  resources: readonly ResourceReport[],
+): { readonly reports: readonly ReadinessReport[]; readonly warnings: readonly StatusWarning[] } {
+  const nodesOf = new Map(resources.map(({ id, nodes }) => [id, nodes]));
+  const isStandby = ({ resource, node }: Finding) => nodesOf.get(resource)?.includes(node) === false;
+  // Only the policy engine knows which nodes could take over at all.
+  const unready = (planner.kept[0]?.answer.unready ?? [])
+    .map(
+      ({ obstacle, isAhead, ...rest }): Finding => ({
+        ...rest,
+        state: isAhead ? 'ahead' : 'unready',
+        reason: obstacle,
+      }),
+    )
+    .filter(isStandby);
+  const unchecked = [...state.members.values()].flatMap(({ name: node, status, incarnation }) => {
+    const text =
+      status === 'admitted' ? reports.current(node, incarnation)?.attributes[UNCHECKED_ATTRIBUTE] : undefined;
+    return findingsFromText(text).map((each): Finding => ({ ...each, state: 'unchecked', node }));
+  });
+  // The instances of a database are rehearsed by their agent, and have warnings of their own.
+  const replicas = resources.flatMap(({ id, copies = [] }) =>
+    copies.length < 2
+      ? []
+      : lastingObstacles(instanceReportsOf(state, reports, id)).map(
+          (each): Finding => ({
+            resource: id,
+            node: each.node,
+            state: 'unready',
+            reason: obstacleText(each),
+          }),
+        ),
+  );
+  const all = [...unready, ...replicas, ...unchecked.filter(isStandby)];
+  return {
+    reports: state.featureLevel < READINESS_LEVEL ? [] : byResource(all),
+    warnings: warningsFor(unready),
+  };
+}
+
+function byResource(findings: readonly Finding[]): ReadinessReport[] {
+  const groups = Map.groupBy(findings, ({ resource, state, reason }) => `${resource} ${state} ${reason}`);
+  return [...groups.values()].map((group) => {
+    const { resource, state, reason } = group[0] as Finding;
+    return { resource, nodes: group.map(({ node }) => node), state, reason };
+  });
+}
+
+/** The members of a group inherit `same-files`, so one file may concern several resources. */
+function warningsFor(findings: readonly Finding[]): StatusWarning[] {
+  const groups = Map.groupBy(findings, ({ node, state, reason }) => `${node} ${state} ${reason}`);
+  return [...groups.values()].map((group) => {
+    const { node, resource, state, reason } = group[0] as Finding;
+    const resources = group.map((each) => each.resource);
+    const more = resources.length > MAX_NAMED ? ` and ${resources.length - MAX_NAMED} more` : '';
+    const names = `${resources.slice(0, MAX_NAMED).join(', ')}${more}`;
+    const about = { nodes: [node], resources, key: `${node} ${resource}` };
+    if (state === 'unready')
+      return statusWarning('NODE_NOT_READY', `${node} is not ready to run ${names}: ${reason}.`, about);
+    const advice = 'Finish the deployment, or undo it.';
+    return statusWarning('FILES_DIFFER', `A takeover of ${names} by ${node} would change it: ${reason}.`, {
+      ...about,
+      advice,
+    });
+  });
+}

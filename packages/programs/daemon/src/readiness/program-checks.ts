@@ -1,0 +1,166 @@
+import { stat } from 'node:fs/promises';
+import {
+  configurationTestOf,
+  createdDirectories,
+  environmentFilesOf,
+  type UnitProperties,
+} from '@holdfast/executor';
+import { errorLineIn, isStorage, OCF, OP_STATUS } from '@holdfast/model';
+import type { Cluster } from '@holdfast/pacemaker-tools';
+import type { AlertRunner } from '@holdfast/ports';
+import {
+  type AbsentStorage,
+  type CheckResult,
+  ON_MOVING_STORAGE,
+  unchecked,
+  unready,
+} from './check-result.ts';
+import { appearsLater, isAbsence, isBelow, readStart } from './host-files.ts';
+import type { Subject } from './subjects.ts';
+
+/** The programs that a check may run. */
+export interface CheckRunners {
+  readonly runner: Pick<AlertRunner, 'run'>;
+  readonly runAgent: NonNullable<Cluster['runAgent']>;
+  /** Returns the metadata of an installed agent. */
+  readonly metadataOf: (agent: string) => Promise<string | null | undefined>;
+}
+
+/** Agents whose validation calls a provider's API, or needs an address that only the active node has. */
+const NOT_VALIDATED =
+  /^(?:(?:aws|azure|gcp|aliyun|openstack|ibm|powervs).*|provider-address|IPsrcaddr|Route|SendArp|portblock)$/i;
+/** The exit codes of `validate-all` that say that a start would fail. Any other may be a fault of the check. */
+const CERTAIN: readonly number[] = [
+  OCF.invalidParameter,
+  OCF.insufficientPrivileges,
+  OCF.notInstalled,
+  OCF.notConfigured,
+];
+/** nginx tries its ports last. The virtual IP is not on a standby, and the test lacks the unit's capabilities. */
+const ONLY_BINDING = /bind\(\) to \S+ failed/;
+/** The exit codes of a shell that cannot run a program. */
+const NOT_RUN = /exit code 12[67]\)?$/;
+
+/** Runs the command of a resource's `validate-all` operation. */
+export async function checkByCommand({ id, test }: Subject, { runner }: CheckRunners): Promise<CheckResult> {
+  const environment = { HOLDFAST_RESOURCE: id, HOLDFAST_TEST_COMMAND: test.command ?? '' };
+  const { problem, line } = await run(
+    runner,
+    ['/bin/sh', '-c', 'eval "$HOLDFAST_TEST_COMMAND"'],
+    environment,
+    test.timeoutMs,
+  );
+  if (problem === undefined) return undefined;
+  return /exit code/.test(problem)
+    ? unready(`its test fails: ${line ?? problem}`)
+    : unchecked(`its test has no result: ${problem}`);
+}
+
+/** Runs the configuration tests of the known servers among a resource's units. */
+export async function checkConfiguration(
+  { test: { timeoutMs } }: Subject,
+  units: readonly UnitProperties[],
+  storage: AbsentStorage,
+  { runner }: CheckRunners,
+): Promise<CheckResult> {
+  for (const unit of units) {
+    const texts: string[] = [];
+    for (const { path } of environmentFilesOf(unit)) {
+      if (isBelow(path, storage.directories)) return unchecked(ON_MOVING_STORAGE);
+      texts.push((await readStart(path)) ?? '');
+    }
+    const test = configurationTestOf(unit, texts);
+    if (test === undefined) continue;
+    if (unit.DynamicUser === 'yes') return unchecked(`the user of ${unit.name} exists only while it runs`);
+    const { problem, line, output } = await run(
+      runner,
+      asUserOf(unit, test.command),
+      test.environment,
+      timeoutMs,
+    );
+    if (problem === undefined || ONLY_BINDING.test(output)) continue;
+    if (NOT_RUN.test(problem) || !/exit code/.test(problem))
+      return unchecked(`${test.command[0]} has no result: ${line ?? problem}`);
+    const later = { ...storage, directories: [...storage.directories, ...createdDirectories(unit)] };
+    return judged(`its configuration test fails: ${line ?? problem}`, output, later);
+  }
+  return undefined;
+}
+
+/** Runs the `validate-all` action of an OCF agent, unless that could touch shared storage or mislead. */
+export async function checkByAgent(
+  { id, agent, primitive, parameters, test: { timeoutMs } }: Subject,
+  storage: AbsentStorage,
+  { runAgent, metadataOf }: CheckRunners,
+): Promise<CheckResult> {
+  const { provider = '', type = '' } = primitive;
+  if (isStorage(primitive)) return unchecked('a check could touch shared storage');
+  if (NOT_VALIDATED.test(type)) return unchecked('its agent can validate it only where it runs');
+  if (parameters === undefined) return unchecked('its parameters depend on rules');
+  if (Object.values(parameters).some((value) => isBelow(value, storage.directories)))
+    return unchecked(ON_MOVING_STORAGE);
+  // An agent without the action prints its usage, with an exit code that would look like a finding.
+  if (!/name=["']validate-all["']/.test((await metadataOf(agent)) ?? ''))
+    return unchecked('its agent has no validate-all action');
+  const attributes = { ...parameters, OCF_CHECK_LEVEL: '10', CRM_meta_timeout: String(timeoutMs) };
+  const operation = { resource: id, operation: 'validate-all', intervalMs: 0, timeoutMs, attributes };
+  const {
+    rcCode,
+    opStatus,
+    exitReason,
+    errorOutput = '',
+  } = await runAgent({ class: 'ocf', provider, type, ...operation });
+  if (rcCode === OCF.ok) return undefined;
+  const reason =
+    exitReason ?? errorLineIn(errorOutput.split('\n'), { orLast: true }) ?? `exit code ${rcCode}`;
+  const isAnswer = opStatus === OP_STATUS.done || opStatus === OP_STATUS.notInstalled;
+  if (!isAnswer || !CERTAIN.includes(rcCode))
+    return unchecked(`validate-all has no certain result: ${reason}`);
+  return judged(`validate-all fails: ${reason}`, `${reason}\n${errorOutput}`, storage);
+}
+
+/**
+ * Decides whether a failure is a finding. While storage is absent, it is one only if the output names a missing file
+ * that is not on that storage.
+ */
+async function judged(reason: string, output: string, storage: AbsentStorage): Promise<CheckResult> {
+  let lacksOwnFile = false;
+  for (const path of new Set((output.match(/(?<![\w/:.])\/[\w./@+-]*\w/g) ?? []).slice(0, 20))) {
+    if (isBelow(path, storage.directories)) return unchecked(ON_MOVING_STORAGE);
+    if (!(await stat(path).then(() => false, isAbsence))) continue;
+    if (await appearsLater(path, storage.directories)) return unchecked(ON_MOVING_STORAGE);
+    lacksOwnFile = true;
+  }
+  return !storage.isAny || (lacksOwnFile && !storage.isAnywhere)
+    ? unready(reason)
+    : unchecked(ON_MOVING_STORAGE);
+}
+
+/** A test reads files that the unit's user may be able to write, so it must have no more rights than that user. */
+function asUserOf({ User, Group }: UnitProperties, command: readonly string[]): readonly string[] {
+  if (User === '' || User === 'root') return command;
+  return [
+    '/bin/sh',
+    '-c',
+    'u=$1 g=${2:-$(id -g -- "$1")}; shift 2; exec setpriv --reuid="$u" --regid="$g" --init-groups -- "$@"',
+    'sh',
+    User,
+    Group,
+    ...command,
+  ];
+}
+
+async function run(
+  runner: CheckRunners['runner'],
+  command: readonly string[],
+  environment: Readonly<Record<string, string>>,
+  timeoutMs: number,
+): Promise<{ problem: string | undefined; line: string | undefined; output: string }> {
+  let output = '';
+  const onOutput = (text: string): void => {
+    output = text;
+  };
+  const args = ['-c', 'exec "$@" 2>&1', 'sh', ...command];
+  const problem = await runner.run({ file: '/bin/sh', args, environment, timeoutMs, onOutput });
+  return { problem, line: errorLineIn(output.split('\n'), { orLast: true }), output };
+}

@@ -1,0 +1,186 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, type Stats } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { encodeJson } from '../join/join-requests.ts';
+import { readPeerObject } from '../member/peer-json.ts';
+import { type AbsentStorage, type CheckResult, unchecked, unready } from './check-result.ts';
+import { appearsLater, isAbsence, isBelow } from './host-files.ts';
+
+/*
+ * A standby compares its files with those of the active node. The digests travel only between the two daemons, because
+ * the digest of a short secret could be guessed.
+ */
+
+/** The request protocol. It carries a digest for each resource, and returns the listings of those that differ. */
+export const FILES_PROTOCOL = '/holdfast/files/1';
+
+/** The limits for one resource. */
+const MAX_FILES = 500;
+const MAX_MEBIBYTES = 64;
+const MAX_DEPTH = 16;
+const UNIT_DIRECTORY = '/etc/systemd/system';
+
+/** What is compared for a resource. */
+export interface FileSet {
+  readonly id: string;
+  /** The entries of `same-files`. */
+  readonly sameFiles: readonly string[];
+  /** The names of its units. */
+  readonly units: readonly string[];
+}
+
+/** A file's path, its digest, and its modification time in epoch milliseconds. */
+type Entry = readonly [path: string, digest: string, modifiedMs: number];
+/** The files of a resource on one host, or why they could not be listed. */
+type Listing = readonly Entry[] | string;
+
+/** Lists and compares the files that must be equal. A file is read again only after it has changed. */
+export class SameFiles {
+  readonly #digests = new Map<
+    string,
+    ReadonlyMap<string, { readonly stamp: string; readonly digest: string }>
+  >();
+
+  /** Forgets the resources that are no longer configured. */
+  keepOnly(ids: ReadonlySet<string>): void {
+    for (const id of this.#digests.keys()) if (!ids.has(id)) this.#digests.delete(id);
+  }
+
+  /**
+   * Compares the files of resources with those on their active node.
+   * @param ask sends a request to that node, and rejects if it does not respond
+   */
+  async compare(
+    sets: readonly FileSet[],
+    { node, storage }: { readonly node: string; readonly storage: AbsentStorage },
+    ask: (bytes: Uint8Array) => Promise<Uint8Array>,
+  ): Promise<Map<string, CheckResult>> {
+    const own = new Map<string, Listing>();
+    for (const set of sets) own.set(set.id, await this.#list(set, storage.directories));
+    const request = {
+      skipped: storage.directories,
+      digests: [...own].map(([id, listing]) => [id, digestOf(listing)]),
+    };
+    const { listings } = await ask(encodeJson(request))
+      .then(readPeerObject)
+      .catch(() => ({ listings: undefined }));
+    const theirs = new Map<string, Listing>(Array.isArray(listings) ? listings : []);
+    const results = new Map<string, CheckResult>();
+    for (const [id, listing] of own)
+      results.set(
+        id,
+        Array.isArray(listings)
+          ? await difference(listing, theirs.get(id) ?? listing, node, storage)
+          : unchecked(`${node} does not compare its files`),
+      );
+    return results;
+  }
+
+  /** Handles a standby's request. Only the paths in this node's own configuration are read. */
+  async answer(bytes: Uint8Array, setOf: (id: string) => FileSet | undefined): Promise<Uint8Array> {
+    const { digests, skipped } = readPeerObject(bytes);
+    const listings: [string, Listing][] = [];
+    for (const [id, digest] of Array.isArray(digests) ? digests : []) {
+      const set = setOf(id);
+      const listing = set
+        ? await this.#list(set, Array.isArray(skipped) ? skipped : [])
+        : 'the active node does not know it';
+      if (digestOf(listing) !== digest) listings.push([id, listing]);
+    }
+    return encodeJson({ listings });
+  }
+
+  async #list({ id, sameFiles, units }: FileSet, skipped: readonly string[]): Promise<Listing> {
+    const invalid = sameFiles.find((each) => !/^!?\/[^*?]*$/.test(each));
+    if (invalid !== undefined) return `same-files: "${invalid}" is not an absolute path without wildcards`;
+    const paths = sameFiles.map((each) => each.replace(/(?<=.)\/+$/, ''));
+    const excluded = [...skipped, ...paths.flatMap((each) => (each.startsWith('!') ? each.slice(1) : []))];
+    const found = new Map<string, Stats>();
+    try {
+      for (const path of [...unitPathsOf(units), ...paths.filter((each) => each.startsWith('/'))])
+        await collect(path, { found, excluded }, 0);
+      const bytes = [...found.values()].reduce((sum, { size }) => sum + size, 0);
+      if (bytes > MAX_MEBIBYTES * 2 ** 20) return `same-files has more than ${MAX_MEBIBYTES} MiB`;
+      return await this.#withDigests(id, found);
+    } catch (error) {
+      return error instanceof RangeError
+        ? error.message
+        : `a file cannot be compared: ${(error as Error).message}`;
+    }
+  }
+
+  async #withDigests(id: string, files: ReadonlyMap<string, Stats>): Promise<Entry[]> {
+    const before = this.#digests.get(id);
+    const now = new Map<string, { stamp: string; digest: string }>();
+    const entries: Entry[] = [];
+    for (const [path, { ino, size, mtimeMs, ctimeMs }] of files) {
+      const stamp = `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
+      const known = before?.get(path);
+      const digest = known?.stamp === stamp ? known.digest : await digestOfFile(path);
+      now.set(path, { stamp, digest });
+      entries.push([path, digest, mtimeMs]);
+    }
+    this.#digests.set(id, now);
+    return entries;
+  }
+}
+
+/** The files of packages are left out, because they differ for as long as a rolling upgrade takes. */
+function unitPathsOf(units: readonly string[]): string[] {
+  const names = new Set(units.flatMap((name) => [name, name.replace(/@.*\./, '@.')]));
+  return [...names].flatMap((name) => [join(UNIT_DIRECTORY, name), join(UNIT_DIRECTORY, `${name}.d`)]);
+}
+
+async function collect(
+  path: string,
+  walk: { readonly found: Map<string, Stats>; readonly excluded: readonly string[] },
+  depth: number,
+): Promise<void> {
+  // systemd reads only the drop-ins with this suffix.
+  const isIgnored = depth > 0 && isBelow(path, [UNIT_DIRECTORY]) && !path.endsWith('.conf');
+  if (isIgnored || isBelow(path, walk.excluded)) return;
+  const stats = await stat(path).catch((error) => (isAbsence(error) ? undefined : Promise.reject(error)));
+  if (stats?.isFile()) walk.found.set(path, stats);
+  if (walk.found.size > MAX_FILES) throw new RangeError(`same-files has more than ${MAX_FILES} files`);
+  if (!stats?.isDirectory()) return;
+  if (depth === MAX_DEPTH)
+    throw new RangeError(`same-files has more than ${MAX_DEPTH} levels of directories`);
+  for (const name of (await readdir(path)).sort()) await collect(join(path, name), walk, depth + 1);
+}
+
+async function digestOfFile(path: string): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const chunk of createReadStream(path)) hash.update(chunk);
+  return hash.digest('base64');
+}
+
+function digestOf(listing: Listing): string {
+  const content = typeof listing === 'string' ? listing : listing.map(([path, digest]) => [path, digest]);
+  return createHash('sha256').update(JSON.stringify(content)).digest('base64');
+}
+
+/** Names the first file that differs. A standby with only newer files is ahead in a deployment, and is not behind. */
+async function difference(
+  own: Listing,
+  theirs: Listing,
+  node: string,
+  storage: AbsentStorage,
+): Promise<CheckResult> {
+  if (typeof own === 'string') return unchecked(own);
+  if (typeof theirs === 'string') return unchecked(`on ${node}, ${theirs}`);
+  const mine = new Map(own.map(([path, ...rest]) => [path, rest]));
+  let ahead: string | undefined;
+  for (const [path, digest, modifiedMs] of theirs) {
+    const [ownDigest, ownMs = 0] = mine.get(path) ?? [];
+    mine.delete(path);
+    if (ownDigest === digest) continue;
+    if (ownDigest !== undefined && ownMs > modifiedMs) ahead ??= `${path} is newer than on ${node}`;
+    else if (ownDigest !== undefined) return unready(`${path} differs from the file on ${node}`);
+    else if (!(await appearsLater(path, storage.directories)))
+      return unready(`it lacks ${path}, which ${node} has`);
+  }
+  const [extra] = mine.keys();
+  const reason = ahead ?? (extra && `it has ${extra}, which ${node} lacks`);
+  return reason === undefined ? undefined : { state: 'ahead', reason };
+}
