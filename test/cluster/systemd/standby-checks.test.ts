@@ -112,7 +112,8 @@ const DRIFTS: Readonly<Record<string, Drift>> = {
 const FILES = `mkdir -p /opt/t/home /opt/t/secrets; cd /opt/t; touch env key licence; echo 1234 > secrets/pin; cp /bin/dash .
 for name in program mode main.sh; do printf '#!/bin/sh\\nexec sleep infinity\\n' > $name; done
 printf '#!/opt/t/dash\\nexec sleep infinity\\n' > interpreted; chmod +x program mode interpreted; useradd -r shop
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=t -keyout key.pem -out cert.pem 2> /dev/null
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=t \\
+  -keyout key.pem -out cert.pem
 echo 'server { listen ${VIRTUAL_IP}:443 ssl; ssl_certificate /opt/t/cert.pem; ssl_certificate_key /opt/t/key.pem; }' > /etc/nginx/conf.d/t.conf
 cp /mnt/shared/*.service /mnt/shared/*.timer /etc/systemd/system/; systemctl daemon-reload`;
 

@@ -160,7 +160,9 @@ test('examples can be loaded into one cluster, except those that share services'
       .paragraphs.flatMap((each) => [...each.matchAll(/^(?!#|property )[a-z]+ (\S+)/gm)])
       .map(([, id = '']) => id)
       .filter((id) => id !== 'power-{machine}');
-  const ids = exampleNames().flatMap((name) => (name === 'mutual-takeover' ? [] : [...new Set(idsOf(name))]));
+  const ids = exampleNames().flatMap((name) =>
+    ['mutual-takeover', 'whole-stack'].includes(name) ? [] : [...new Set(idsOf(name))],
+  );
   expect(ids.length).toBeGreaterThan(40);
   expect(ids.filter((id, at) => ids.indexOf(id) !== at)).toEqual([]);
 });

@@ -1,12 +1,13 @@
 import { parseDurationMs } from '@holdfast/model';
+import type { AgentRun } from '@holdfast/ports';
+import type { ProcedureContext } from '../agents/invocation.ts';
 import { invalidCheckIn, serviceProblem } from '../host/service-checks.ts';
 import { Interruption } from './systemctl-session.ts';
-import type { UnitOperation } from './unit-operations.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 
 /** Returns what is wrong with the parameters of a unit's checks, or undefined if they are valid. */
-export function invalidUnitCheck({ run: { attributes } }: UnitOperation): string | undefined {
+export function invalidUnitCheck({ attributes }: AgentRun): string | undefined {
   const { ready_timeout: timeout } = attributes;
   if (timeout !== undefined && !parseDurationMs(timeout))
     return `parameter ready_timeout: "${timeout}" is not a duration`;
@@ -14,7 +15,7 @@ export function invalidUnitCheck({ run: { attributes } }: UnitOperation): string
 }
 
 /** Runs the checks that the resource's parameters name, and returns why its service does not answer. */
-export async function unansweredCheck({ run, context }: UnitOperation): Promise<string | undefined> {
+export async function unansweredCheck(run: AgentRun, context: ProcedureContext): Promise<string | undefined> {
   const invalid = invalidCheckIn(run.attributes);
   if (invalid !== undefined) return invalid;
   const configuredMs = parseDurationMs(run.attributes.ready_timeout ?? '') ?? DEFAULT_TIMEOUT_MS;

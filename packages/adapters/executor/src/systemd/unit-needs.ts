@@ -12,7 +12,7 @@ export interface NeededFile {
 const COMMAND = /^\{ path=(.+?) ; argv\[\]=(.*?) ; ignore_errors=(yes|no)/;
 /** Programs whose first absolute argument is the script or configuration that they read. */
 const READS_ARGUMENT =
-  /^(?:python[\d.]*|node(?:js)?|ruby|perl|php[\d.]*|java|(?:ba|da)?sh|(?:redis|valkey)-server|systemd-memcached-wrapper)$/;
+  /^(?:python[\d.]*|node(?:js)?|ruby|perl|php[\d.]*|java|(?:ba|da)?sh|(?:redis|valkey)-server|.*memcached-wrapper)$/;
 const CONDITION = /^(?:Condition|Assert)(?:PathExists|FileNotEmpty|FileIsExecutable|PathIsDirectory)$/;
 
 /** Returns the words of the commands that start a unit, without those that may fail. */

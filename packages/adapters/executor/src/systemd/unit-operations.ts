@@ -58,7 +58,7 @@ const INSTALLATION_POLL_MS = 1000;
 
 async function start(operation: UnitOperation): Promise<UnitOutcome> {
   const { name, unitDirectory, session, context } = operation;
-  const invalid = invalidUnitCheck(operation);
+  const invalid = invalidUnitCheck(operation.run);
   if (invalid !== undefined) return { rcCode: OCF.notConfigured, problem: invalid };
   while (isPackageManagerRunning() && (await isBeingInstalled(unitsOf(await session.read(name)), context)))
     await session.pause(`a package manager has not finished installing ${name}`, INSTALLATION_POLL_MS);
@@ -111,7 +111,7 @@ async function forgetEarlierRuns({ name, session }: UnitOperation, { unit, parts
 async function awaitAnswer(operation: UnitOperation, started: UnitOutcome): Promise<UnitOutcome> {
   const { name, session } = operation;
   for (let outcome = started; ; ) {
-    const problem = await unansweredCheck(operation);
+    const problem = await unansweredCheck(operation.run, operation.context);
     if (problem === undefined) return outcome;
     await session.pause(problem);
     outcome = outcomeOfStart(await session.read(name));
@@ -226,7 +226,9 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
       return { rcCode: OCF.degraded, problem: `a package manager has stopped ${name}` };
     if (verdict.rcCode !== OCF.ok && !isUpgraded) return { ...verdict, mainPid };
     const problem =
-      verdict.rcCode === OCF.ok ? await unansweredCheck(operation) : `${name} is being upgraded`;
+      verdict.rcCode === OCF.ok
+        ? await unansweredCheck(operation.run, operation.context)
+        : `${name} is being upgraded`;
     if (problem === undefined) return { ...verdict, mainPid };
     // A service that has just been restarted by hand or by a package's script needs time to listen.
     const isNew = units.some((each) => hasJob(each) || activeForMs(each) < run.timeoutMs);

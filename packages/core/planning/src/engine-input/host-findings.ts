@@ -22,7 +22,7 @@ export function readinessRestrictions(sources: Sources): NodeRestriction[] {
 }
 
 /**
- * Returns the instances of exclusive units that only a probe has found, while the cluster runs the unit on another node.
+ * Returns the instances of exclusive units that only a probe has found, while the cluster runs the unit elsewhere.
  * A deployment or a boot starts those by accident, so they are no reason to interrupt the service.
  */
 export function strayUnits(sources: Sources): NodeRestriction[] {

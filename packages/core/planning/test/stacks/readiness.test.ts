@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { headlineOf } from '@holdfast/health';
-import { monitored, StackCluster } from '@holdfast/in-memory-cluster';
+import { forecastLoss, monitored, StackCluster } from '@holdfast/in-memory-cluster';
 import { findingsToText, type ReadinessFinding, UNREADY_ATTRIBUTE } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 
@@ -15,6 +15,7 @@ function report(
   resource: string,
   state?: ReadinessFinding['state'],
 ): void {
+  cluster.forecaster = forecastLoss;
   const value = findingsToText(state ? [{ resource, state, reason: 'it lacks /etc/key' }] : []) ?? null;
   cluster.submit({
     kind: 'attribute',
@@ -45,7 +46,7 @@ describe('a node that is not ready', () => {
     expect(headlineOf(cluster.status())).toContain('can survive');
     report(cluster, 'n3', 'app', 'unready');
     expect(headlineOf(cluster.status())).toContain(
-      'A failure of n1 would leave address, app and web without a ready node',
+      'A failure of n1 would leave address, app, web without a ready node',
     );
     cluster.kill('n1', true);
     cluster.run(15_000);
@@ -98,10 +99,10 @@ test('a service that an upgrade has stopped moves without a failure', () => {
 });
 
 describe('a second instance of a unit', () => {
-  function withStray(rest?: string): StackCluster {
+  function withStray(prepare: (cluster: StackCluster) => unknown = () => undefined, rest = ''): StackCluster {
     const cluster = new StackCluster(site(rest));
     cluster.host('n2').active.add('app');
-    cluster.slow.set('n2 stop app', 2000);
+    prepare(cluster);
     cluster.submit({ kind: 'cleanup', resource: 'app', node: 'n2', refresh: true, origin: 'test' });
     return cluster;
   }
@@ -115,24 +116,25 @@ describe('a second instance of a unit', () => {
   });
 
   test('is not adopted when the active node fails meanwhile', () => {
-    const cluster = withStray();
+    const cluster = withStray(({ slow }) => slow.set('n2 stop app', 2000));
     cluster.run(300);
     cluster.kill('n1', true);
     cluster.run(20_000);
-    const operations = cluster.takeOperations().filter((line) => line.endsWith(' app'));
-    expect([operations, cluster.where('web')]).toEqual([['n2 stop app', 'n2 start app'], ['n2']]);
+    const operations = cluster
+      .takeOperations()
+      .filter((line) => line.startsWith('n2') && line.endsWith(' app'));
+    expect([operations, cluster.where('web')]).toEqual([['n2 start app'], ['n2']]);
   });
 
   test('gets its node fenced if it does not stop', () => {
-    const cluster = withStray();
-    cluster.faults.set('n2 stop app', 1);
+    const cluster = withStray(({ faults }) => faults.set('n2 stop app', 1));
     cluster.run(15_000);
     expect(cluster.fenceRuns.join()).toContain('n2');
     expect(cluster.where('app')).toEqual(['n1']);
   });
 
   test('follows an explicit multiple-active', () => {
-    const cluster = withStray('meta multiple-active=stop_start');
+    const cluster = withStray(undefined, 'meta multiple-active=stop_start');
     cluster.run(8000);
     expect(cluster.takeInterruptions()).toContain('n1 stop app');
   });

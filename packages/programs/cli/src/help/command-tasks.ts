@@ -55,6 +55,7 @@ const TASKS: Readonly<Record<string, readonly string[]>> = {
     'resource start',
     'resource stop',
     'resource restart',
+    'resource reload',
     'resource move',
     'resource ban',
     'resource clear',

@@ -19,7 +19,7 @@ export function readReloadRequest(body: unknown): ReloadRequest {
   return { resource: fields.text('resource'), node: fields.text('node') };
 }
 
-/** Makes a running service read its configuration again. That is no step of a transition, and its failure is none of the resource. */
+/** Makes a running service read its configuration again. A failed reload is no failure of the resource. */
 export class ServiceReloader {
   readonly #options: ServiceReloaderOptions;
 
