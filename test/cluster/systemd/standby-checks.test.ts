@@ -10,6 +10,7 @@ import {
 } from '../../harness/containers/systemd-cluster.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
 import { GENEROUS_TIMING, pause, until } from '../../harness/timing.ts';
+import { FURTHER_SERVICES } from './debian-services.ts';
 import { UnitPair } from './unit-pair.ts';
 
 const reason = installedMachinesSkipReason();
@@ -115,7 +116,7 @@ printf '#!/opt/t/dash\\nexec sleep infinity\\n' > interpreted; chmod +x program 
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=t \\
   -keyout key.pem -out cert.pem
 echo 'server { listen ${VIRTUAL_IP}:443 ssl; ssl_certificate /opt/t/cert.pem; ssl_certificate_key /opt/t/key.pem; }' > /etc/nginx/conf.d/t.conf
-cp /mnt/shared/*.service /mnt/shared/*.timer /etc/systemd/system/; systemctl daemon-reload`;
+cp /mnt/shared/*.service /mnt/shared/*.timer /etc/systemd/system/; systemctl disable redis-server; systemctl daemon-reload`;
 
 const NOTE = (what: string) => `echo %H ${what} >> /mnt/shared/log`;
 const UNITS = {
@@ -212,6 +213,29 @@ describe.skipIf(reason)('a pair of systemd hosts', { timeout: 600_000 }, () => {
     await allReady();
     await m1.type('holdfast node standby m1');
     await runsOn('redis-server', m2).finally(() => m1.type('holdfast node online m1'));
+  });
+
+  test('finds nothing wrong with the surveyed services, and tests their configurations', async () => {
+    const services = FURTHER_SERVICES.filter(({ unit }) => !Object.hasOwn(DRIFTS, unit));
+    const units = services.flatMap(({ unit, before = [] }) => [...before, unit]);
+    await pair.onBoth(
+      `systemctl disable ${units.join(' ')}\n${services.map(({ setUp = '' }) => setUp).join('\n')}`,
+    );
+    await run(
+      units.map((unit) => `primitive ${unit} systemd:${unit} op start timeout=90s op stop timeout=90s`),
+      units,
+    );
+    await pause(5000);
+    await allReady();
+    await m2.type(services.map(({ file, damage }) => `file=${file}; ${damage}`).join('\n'));
+    const tested = ['apache2', 'named', 'postfix', 'prometheus', 'rsync', 'smbd'];
+    await until('every finding', 90_000, async () => {
+      const found = (await findings()).flatMap(({ resource, state }) =>
+        state === 'unready' ? resource : [],
+      );
+      if (found.sort().join() !== tested.join()) throw new Error(JSON.stringify(await findings()));
+      return true;
+    });
   });
 
   test('judges a unit by its answers, reloads it, and stops its second instance', async () => {

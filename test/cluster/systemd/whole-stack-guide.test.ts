@@ -73,7 +73,13 @@ describe.skipIf(reason)('the guide to a whole stack, at the default timing', { t
 
   beforeAll(async () => {
     await cluster.open();
-    await onAll(`rm -f /etc/resolv.conf; : > /etc/resolv.conf; echo '127.0.0.1 localhost' > /etc/hosts`);
+    const hosts = [
+      '127.0.0.1 localhost',
+      ...[1, 2, 3].map((each) => `${addressOf('public', each)} m${each}`),
+    ];
+    await onAll(
+      `rm -f /etc/resolv.conf; : > /etc/resolv.conf; printf '${hosts.join('\\n')}\\n' > /etc/hosts`,
+    );
     const token = /^holdfast cluster join \S+$/m.exec(
       await cluster.machine('m1').type('holdfast cluster init --name shop'),
     )![0];

@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { commandsOf } from './unit-needs.ts';
+import { commandsOf, hasOwnRoot } from './unit-needs.ts';
 import type { UnitProperties } from './unit-properties.ts';
 
 /** Returns the command that tests a server's configuration, given the one that starts it; nothing if there is none. */
@@ -42,7 +42,7 @@ const TESTS: Readonly<Record<string, Test>> = {
 
 /** Whether one of the tests may apply to a unit. */
 export function hasKnownServer(unit: UnitProperties): boolean {
-  return Object.hasOwn(TESTS, basename(commandsOf(unit).at(-1)?.[0] ?? ''));
+  return !hasOwnRoot(unit) && Object.hasOwn(TESTS, basename(commandsOf(unit).at(-1)?.[0] ?? ''));
 }
 
 /**

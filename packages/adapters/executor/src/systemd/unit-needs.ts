@@ -66,28 +66,25 @@ export function environmentFilesOf({
   );
 }
 
-/** Returns the directories that systemd creates when it starts a unit. */
-export function createdDirectories({
-  StateDirectory,
-  CacheDirectory,
-  LogsDirectory,
-}: UnitProperties): string[] {
-  const below = (root: string, names: string) => (names.match(/\S+/g) ?? []).map((name) => `${root}/${name}`);
+/** Returns the directories that systemd creates or mounts when it starts a unit. */
+export function createdDirectories(unit: UnitProperties): string[] {
+  const words = (text: string) => text.match(/\S+/g) ?? [];
+  const below = (root: string, names: string) => words(names).map((name) => `${root}/${name}`);
+  // A bind mount is shown as SOURCE:DESTINATION:OPTIONS.
+  const mounted = words(`${unit.BindPaths} ${unit.BindReadOnlyPaths}`).flatMap(
+    (each) => each.split(':')[1] ?? [],
+  );
   return [
-    ...below('/var/lib', StateDirectory),
-    ...below('/var/cache', CacheDirectory),
-    ...below('/var/log', LogsDirectory),
+    ...below('/var/lib', unit.StateDirectory),
+    ...below('/var/cache', unit.CacheDirectory),
+    ...below('/var/log', unit.LogsDirectory),
+    ...mounted,
   ];
 }
 
 /** Whether the paths of a unit mean other files than they do for the daemon. */
-export function hasOwnRoot({
-  RootDirectory,
-  RootImage,
-  BindPaths,
-  BindReadOnlyPaths,
-}: UnitProperties): boolean {
-  return [RootDirectory, RootImage, BindPaths, BindReadOnlyPaths].some((each) => each !== '');
+export function hasOwnRoot({ RootDirectory, RootImage }: UnitProperties): boolean {
+  return RootDirectory !== '' || RootImage !== '';
 }
 
 function scriptOf([program = '', ...args]: readonly string[]): string[] {
