@@ -114,6 +114,9 @@ export const service = defineAgent({
       throw new ArgumentError(`the working directory ${directory} does not exist on this node`);
     }
     await identityOf(context);
+    const program = /^(?:exec +)?(\/[\w./+-]+)(?: |$)/.exec(context.parameters.command)?.[1];
+    if (context.operation === 'validate-all' && program !== undefined && !existsSync(program))
+      throw new ArgumentError(`the program ${program} does not exist on this node`);
   },
 
   async monitor(context) {

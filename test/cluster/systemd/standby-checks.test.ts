@@ -105,7 +105,7 @@ const DRIFTS: Readonly<Record<string, Drift>> = {
   postgresql: {
     file: '/etc/postgresql/*/main/postgresql.conf',
     damage: 'echo shared_buffers=plenty >> $file',
-    finding: /shared_buffers/,
+    finding: /postgresql.conf. contains errors/,
   },
   'redis-server': { file: '/etc/redis/redis.conf', finding: /redis.conf does not exist/ },
 };
@@ -120,7 +120,10 @@ cp /mnt/shared/*.service /mnt/shared/*.timer /etc/systemd/system/; systemctl dis
 
 const NOTE = (what: string) => `echo %H ${what} >> /mnt/shared/log`;
 const UNITS = {
-  'late.service': `[Service]\nExecStart=/bin/sh -c '${NOTE('started')}; sleep 3; exec python3 -m http.server 8080'\nExecReload=/bin/sh -c '${NOTE('reloaded')}'`,
+  'late.service': `[Unit]\nPartOf=whole.service\n[Service]\nExecStart=/bin/sh -c '${NOTE('started')}; sleep 3; exec python3 -m http.server 8080'\nExecReload=/bin/sh -c '${NOTE('reloaded')}'`,
+  'whole.service':
+    '[Unit]\nWants=late.service skipped.service\n[Service]\nType=oneshot\nExecStart=/bin/true\nRemainAfterExit=on',
+  'skipped.service': `[Unit]\nPartOf=whole.service\nConditionPathExists=/etc/absent\n[Service]\n${SLEEP}`,
   'job.service': `[Service]\nType=oneshot\nExecStart=/bin/sh -c '${NOTE('began')}; sleep 6; ${NOTE('ended')}; test ! -e /mnt/shared/fail'`,
   'job.timer': '[Timer]\nOnCalendar=2099-01-01\nAccuracySec=1s\nPersistent=true',
 };
@@ -267,7 +270,13 @@ describe.skipIf(reason)('a pair of systemd hosts', { timeout: 600_000 }, () => {
       printf 'Package: late\\nVersion: 1\\nArchitecture: all\\nMaintainer: none\\nDescription: a test\\n' > DEBIAN/control
       printf '#!/bin/sh\\nsystemctl stop late; until [ -e /root/go ]; do sleep 0.2; done\\n' > DEBIAN/preinst
       chmod 755 DEBIAN DEBIAN/preinst; dpkg-deb -b . /root/late.deb`);
-    await run(['primitive late systemd:late op monitor interval=3s'], ['late']);
+    await run(['primitive late systemd:whole op monitor interval=3s'], ['late']);
+    // A part that a condition has skipped is neither missed nor taken for stopped by a package manager.
+    await m1.type(
+      `python3 -c "import fcntl, time; fcntl.lockf(lock := open('/var/lib/dpkg/lock', 'w'), fcntl.LOCK_EX); time.sleep(8)"`,
+    );
+    await allReady();
+    expect(log()).toEqual(['m1 started']);
     const installation = m1.type('dpkg -i /root/late.deb');
     await runsOn('late', m2).finally(() => m1.type('touch /root/go'));
     await installation;

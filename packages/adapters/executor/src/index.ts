@@ -9,6 +9,7 @@ export { resolveSecrets } from './secrets/resolve-secrets.ts';
 export { raisePriority, restorePriority, useRealTimeScheduling } from './spawner/cpu-priority.ts';
 export { dropOomProtection } from './spawner/oom-protection.ts';
 export { configurationTestOf, hasKnownServer } from './systemd/configuration-tests.ts';
+export { hasLoadedDropIn } from './systemd/drop-in.ts';
 export { runningSystemctl, type SystemctlQuery } from './systemd/known-units.ts';
 export { isPackageManagerRunning } from './systemd/package-manager.ts';
 export { unitOf } from './systemd/unit-name.ts';
@@ -21,6 +22,7 @@ export {
 } from './systemd/unit-needs.ts';
 export { isDown, type UnitProperties } from './systemd/unit-properties.ts';
 export { readUnits, risksAmong, unitRisks } from './systemd/unit-risks.ts';
+export { servingUnits } from './systemd/unit-verdict.ts';
 export { workingPartNames } from './systemd/wrapper-unit.ts';
 export { LinuxWatchdog } from './watchdog/linux-watchdog.ts';
 export { NoWatchdog } from './watchdog/no-watchdog.ts';

@@ -75,7 +75,7 @@ function environmentOf({ Environment }: UnitProperties, texts: readonly string[]
   const unquoted = (text: string) => text.replace(/^(["'])(.*)\1$/, '$2');
   const own = (Environment.match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? []).map(unquoted);
   const assignments = [...own, ...texts.flatMap((text) => text.split('\n'))].flatMap((line) => {
-    const [, name, value = ''] = /^\s*(\w+)=(.*?)\s*$/.exec(line) ?? [];
+    const [, name, value = ''] = /^\s*([A-Za-z_]\w*)=(.*?)\s*$/.exec(line) ?? [];
     return name === undefined ? [] : [[name, unquoted(value)] as const];
   });
   return Object.fromEntries(assignments);

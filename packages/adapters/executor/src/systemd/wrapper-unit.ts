@@ -42,7 +42,8 @@ export function isTimer({ name }: Pick<UnitProperties, 'name'>): boolean {
   return name.endsWith('.timer');
 }
 
-/** Returns the other units that do a unit's work: the parts that it starts, or the job of a timer. */
+/** Returns the other units that do a unit's work: the parts that a wrapper starts, or the job of a timer. */
 export function workingPartNames(unit: UnitProperties): string[] {
-  return isTimer(unit) ? partNames(unit) : startedPartNames(unit);
+  if (isTimer(unit)) return partNames(unit);
+  return isWrapper(unit) ? startedPartNames(unit) : [];
 }

@@ -5,7 +5,7 @@ import {
   environmentFilesOf,
   type UnitProperties,
 } from '@holdfast/executor';
-import { errorLineIn, isStorage, OCF, OP_STATUS } from '@holdfast/model';
+import { errorLineIn, isStorage, OCF, OP_STATUS, quoteForShell } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner } from '@holdfast/ports';
 import {
@@ -21,6 +21,8 @@ import type { Subject } from './subjects.ts';
 /** The programs that a check may run. */
 export interface CheckRunners {
   readonly runner: Pick<AlertRunner, 'run'>;
+  /** Whether the configuration names an address, which a standby would then get with the resource. */
+  readonly isClusterAddress: (address: string) => boolean;
   readonly runAgent: NonNullable<Cluster['runAgent']>;
   /** Returns the metadata of an installed agent. */
   readonly metadataOf: (agent: string) => Promise<string | null | undefined>;
@@ -36,21 +38,30 @@ const CERTAIN: readonly number[] = [
   OCF.notInstalled,
   OCF.notConfigured,
 ];
-/** nginx tries its ports last. The virtual IP is not on a standby, and the test lacks the unit's capabilities. */
-const ONLY_BINDING = /bind\(\) to \S+ failed/;
+/** nginx tries its ports last, so only the address and the error number remain to be judged. */
+const BIND_FAILURE = /bind\(\) to \[?(\S+?)\]?:\d+ failed \((\d+)/;
+const EADDRNOTAVAIL = '99';
+/** A shorter value of a variable is more likely a word of the message than a secret. */
+const SECRET_CHARS = 6;
 /** The exit codes of a shell that cannot run a program. */
 const NOT_RUN = /exit code 12[67]\)?$/;
 
 /** Runs the command of a resource's `validate-all` operation. */
-export async function checkByCommand({ id, test }: Subject, { runner }: CheckRunners): Promise<CheckResult> {
+export async function checkByCommand(
+  { id, test }: Subject,
+  storage: AbsentStorage,
+  { runner }: CheckRunners,
+): Promise<CheckResult> {
   const environment = { HOLDFAST_RESOURCE: id, HOLDFAST_TEST_COMMAND: test.command ?? '' };
-  const { problem, line } = await run(
+  const { problem, line, output } = await run(
     runner,
     ['/bin/sh', '-c', 'eval "$HOLDFAST_TEST_COMMAND"'],
     environment,
     test.timeoutMs,
   );
   if (problem === undefined) return undefined;
+  if (storage.directories.some((each) => `${test.command} ${output}`.includes(each)))
+    return unchecked(ON_MOVING_STORAGE);
   return /exit code/.test(problem)
     ? unready(`its test fails: ${line ?? problem}`)
     : unchecked(`its test has no result: ${problem}`);
@@ -61,7 +72,7 @@ export async function checkConfiguration(
   { test: { timeoutMs } }: Subject,
   units: readonly UnitProperties[],
   storage: AbsentStorage,
-  { runner }: CheckRunners,
+  { runner, isClusterAddress }: CheckRunners,
 ): Promise<CheckResult> {
   for (const unit of units) {
     const texts: string[] = [];
@@ -72,13 +83,27 @@ export async function checkConfiguration(
     const test = configurationTestOf(unit, texts);
     if (test === undefined) continue;
     if (unit.DynamicUser === 'yes') return unchecked(`the user of ${unit.name} exists only while it runs`);
-    const { problem, line, output } = await run(
+    const variables = Object.entries(test.environment);
+    const exports = variables.map(([name, value]) => `export ${name}=${quoteForShell(value)}`).join('\n');
+    // The unit's variables must not reach a process that is still root.
+    const command = ['/bin/sh', '-c', 'eval "$HOLDFAST_UNIT_VARIABLES"; exec "$@"', 'sh', ...test.command];
+    const { problem, output, ...rest } = await run(
       runner,
-      asUserOf(unit, test.command),
-      test.environment,
+      asUserOf(unit, command),
+      { HOLDFAST_UNIT_VARIABLES: exports },
       timeoutMs,
     );
-    if (problem === undefined || ONLY_BINDING.test(output)) continue;
+    const [, address, errno] = BIND_FAILURE.exec(output) ?? [];
+    // The test lacks the unit's capabilities, and a standby lacks the virtual IP.
+    if (problem === undefined || (address && (errno !== EADDRNOTAVAIL || isClusterAddress(address))))
+      continue;
+    const secrets = variables.flatMap(([, value]) =>
+      value.length < SECRET_CHARS || value.startsWith('/') ? [] : value,
+    );
+    const line = secrets.reduce<string | undefined>(
+      (text, secret) => text?.replaceAll(secret, '***'),
+      rest.line,
+    );
     if (NOT_RUN.test(problem) || !/exit code/.test(problem))
       return unchecked(`${test.command[0]} has no result: ${line ?? problem}`);
     const later = { ...storage, directories: [...storage.directories, ...createdDirectories(unit)] };

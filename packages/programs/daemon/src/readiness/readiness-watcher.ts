@@ -43,7 +43,7 @@ interface Watched {
   readonly checks: Map<Kind, RecurringCheck>;
 }
 
-export interface ReadinessWatcherOptions extends CheckRunners {
+export interface ReadinessWatcherOptions extends Omit<CheckRunners, 'isClusterAddress'> {
   readonly seen: Pick<Cluster, 'self' | 'configuration' | 'attributesOf' | 'request'>;
   readonly units: Pick<UnitWatcher, 'unitsOf' | 'read' | 'upgrading'>;
   /** Returns those of the agents that are not installed on this host. */
@@ -263,9 +263,15 @@ export class ReadinessWatcher implements Observer {
   }
 
   #runProgram(subject: Subject, storage: AbsentStorage): Promise<CheckResult> {
-    if (subject.test.command !== undefined) return checkByCommand(subject, this.#options);
-    if (subject.primitive.class === 'ocf') return checkByAgent(subject, storage, this.#options);
-    return checkConfiguration(subject, this.#options.units.unitsOf(subject.agent), storage, this.#options);
+    const { seen, units } = this.#options;
+    const isClusterAddress = (address: string) =>
+      JSON.stringify(seen.configuration().configuration.resources)
+        .split(/[^\da-f.:]+/i)
+        .includes(address);
+    const runners = { ...this.#options, isClusterAddress };
+    if (subject.test.command !== undefined) return checkByCommand(subject, storage, runners);
+    if (subject.primitive.class === 'ocf') return checkByAgent(subject, storage, runners);
+    return checkConfiguration(subject, units.unitsOf(subject.agent), storage, runners);
   }
 
   async #absentStorage({ resources }: StatusReport): Promise<AbsentStorage> {

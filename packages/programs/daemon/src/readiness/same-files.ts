@@ -67,13 +67,13 @@ export class SameFiles {
       .catch(() => ({ listings: undefined }));
     const theirs = new Map<string, Listing>(Array.isArray(listings) ? listings : []);
     const results = new Map<string, CheckResult>();
-    for (const [id, listing] of own)
-      results.set(
-        id,
-        Array.isArray(listings)
-          ? await difference(listing, theirs.get(id) ?? listing, node, storage)
-          : unchecked(`${node} does not compare its files`),
-      );
+    for (const { id, sameFiles } of sets) {
+      const listing = own.get(id) ?? [];
+      const result = Array.isArray(listings)
+        ? await difference(listing, theirs.get(id) ?? listing, node, storage)
+        : unchecked(`${node} does not compare its files`);
+      results.set(id, result ?? unmatched(sameFiles, listing, storage));
+    }
     return results;
   }
 
@@ -183,4 +183,13 @@ async function difference(
   const [extra] = mine.keys();
   const reason = ahead ?? (extra && `it has ${extra}, which ${node} lacks`);
   return reason === undefined ? undefined : { state: 'ahead', reason };
+}
+
+/** A mistyped path is equal everywhere. */
+function unmatched(sameFiles: readonly string[], listing: Listing, storage: AbsentStorage): CheckResult {
+  const paths = sameFiles.flatMap((each) => (each.startsWith('/') ? each.replace(/\/+$/, '') : []));
+  const isListed = (path: string) =>
+    typeof listing === 'string' || listing.some(([file]) => isBelow(file, [path]));
+  const path = paths.find((each) => !isListed(each) && !isBelow(each, storage.directories));
+  return path === undefined ? undefined : unchecked(`same-files names ${path}, where there is no file`);
 }

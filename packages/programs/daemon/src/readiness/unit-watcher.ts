@@ -1,10 +1,12 @@
 import { readdirSync } from 'node:fs';
 import {
+  hasLoadedDropIn,
   isDown,
   isPackageManagerRunning,
   readUnits,
   risksAmong,
   type SystemctlQuery,
+  servingUnits,
   type UnitProperties,
   unitOf,
   workingPartNames,
@@ -129,7 +131,6 @@ export class UnitWatcher implements Observer {
       unit.name.endsWith('.service') ? invoked.has(`invocation:${unit.name}`) : !isDown(unit);
     const here = resources.filter(({ nodes }) => nodes.includes(self));
     await this.#watchUpgrades(here, isActive);
-    if (status.transition?.state === 'running' || status.transition?.state === 'computing') return;
     // Two resources may share a unit.
     const own = status.resources.filter(({ nodes }) => nodes.includes(self));
     const owned = new Set(own.flatMap(({ agent }) => this.unitsOf(agent).map(({ name }) => name)));
@@ -141,7 +142,10 @@ export class UnitWatcher implements Observer {
     this.#strays = new Map(
       strays.map(({ id }) => [id, this.#strays.get(id) ?? { sinceMs: performance.now() }]),
     );
-    for (const resource of strays) await this.#reportStray(resource, isStray);
+    // The stop of an instance that has been reported may take minutes.
+    const isDue = ({ id }: ResourceReport) =>
+      status.transition?.state !== 'running' || !this.#strays.get(id)?.reportedAtMs;
+    for (const resource of strays.filter(isDue)) await this.#reportStray(resource, isStray);
   }
 
   async #readAll(): Promise<void> {
@@ -170,6 +174,8 @@ export class UnitWatcher implements Observer {
     seenStray.reportedAtMs = nowMs;
     if (!(await this.read([agent])) || !this.unitsOf(agent).some((each) => isStray(each) && !isDown(each)))
       return;
+    // The status may not show yet that the cluster has started the unit here.
+    if (this.unitsOf(agent).some(hasLoadedDropIn)) return;
     await seen.request({
       kind: 'cleanup',
       resource: id,
@@ -184,9 +190,10 @@ export class UnitWatcher implements Observer {
     here: readonly ResourceReport[],
     isActive: (unit: UnitProperties) => boolean,
   ): Promise<void> {
-    const isTask = ({ Type, RemainAfterExit }: UnitProperties) =>
-      Type === 'oneshot' && RemainAfterExit === 'no';
-    const servicesOf = (agent: string) => this.unitsOf(agent).filter((each) => !isTask(each));
+    const servicesOf = (agent: string) => {
+      const [unit, ...parts] = this.unitsOf(agent);
+      return unit ? servingUnits({ unit, parts }) : [];
+    };
     const down = here.filter(
       ({ agent, role }) =>
         role === 'Started' && !agent.endsWith('.timer') && !servicesOf(agent).every(isActive),

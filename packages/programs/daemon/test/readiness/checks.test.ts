@@ -7,7 +7,12 @@ import { readConfiguration } from '@holdfast/formats';
 import type { AlertRunner } from '@holdfast/ports';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type AbsentStorage, unready } from '../../src/readiness/check-result.ts';
-import { type CheckRunners, checkByAgent, checkByCommand } from '../../src/readiness/program-checks.ts';
+import {
+  type CheckRunners,
+  checkByAgent,
+  checkByCommand,
+  checkConfiguration,
+} from '../../src/readiness/program-checks.ts';
 import { RecurringCheck } from '../../src/readiness/recurring-check.ts';
 import { SameFiles } from '../../src/readiness/same-files.ts';
 import { subjectsOf } from '../../src/readiness/subjects.ts';
@@ -88,6 +93,7 @@ describe('validate-all', () => {
   ) {
     const runners: CheckRunners = {
       runner,
+      isClusterAddress: () => false,
       metadataOf: async () => `<action name="${action}"/>`,
       runAgent: async () => ({ runId: 0, rcCode, opStatus: 0, execTimeMs: 0, queueTimeMs: 0, exitReason }),
     };
@@ -114,10 +120,33 @@ describe('validate-all', () => {
     const subject = subjectOf(
       'systemd:web op validate-all command="echo no licence for $HOLDFAST_RESOURCE; false"',
     );
-    expect(await checkByCommand(subject, { runner } as CheckRunners)).toEqual(
+    expect(await checkByCommand(subject, NO_STORAGE, { runner } as CheckRunners)).toEqual(
       unready('its test fails: no licence for web'),
     );
   });
+});
+
+test.each([
+  ['bind() to 192.0.2.10:443 failed (99: Cannot assign requested address)', undefined],
+  ['bind() to 0.0.0.0:443 failed (13: Permission denied)', undefined],
+  [
+    'bind() to 192.0.2.1:443 failed (99: Cannot assign requested address)',
+    expect.stringContaining('192.0.2.1:443'),
+  ],
+  ['unknown directive $PASSWORD', 'its configuration test fails: unknown directive ***'],
+])('a configuration test that prints "%s" is judged by that', async (message, reason) => {
+  writeFileSync(at('nginx'), `#!/bin/sh\necho "${message}"; exit 1`, { mode: 0o755 });
+  const shown = `ActiveState=inactive\nEnvironment=PASSWORD=it's-secret
+ExecStart={ path=${at('nginx')} ; argv[]=nginx ; ignore_errors=no }`;
+  const units = [...((await readUnits(async () => shown, ['systemd:web']))?.values() ?? [])];
+  const runners = {
+    ...({} as CheckRunners),
+    runner,
+    isClusterAddress: (address: string) => address === '192.0.2.10',
+  };
+  expect((await checkConfiguration(subjectOf('systemd:web'), units, NO_STORAGE, runners))?.reason).toEqual(
+    reason,
+  );
 });
 
 describe('equal files', () => {
@@ -157,7 +186,7 @@ describe('equal files', () => {
     const fail = () => {
       throw new Error('no answer');
     };
-    for (const meta of [at('loop'), '/etc/*.conf'])
+    for (const meta of [at('loop'), '/etc/*.conf', at('mistyped')])
       expect(await compare(meta, () => undefined), meta).toMatchObject({ state: 'unchecked' });
     const set = { id: 'web', sameFiles: [at('absent')], units: [] };
     const results = await new SameFiles().compare([set], { node: 'm1', storage: NO_STORAGE }, async () =>
