@@ -208,7 +208,7 @@ describe.skipIf(reason)('a pair of systemd hosts', { timeout: 600_000 }, () => {
     expect(await m1.type('holdfast node standby m1 --dry-run 2>&1')).toContain(
       'nginx will be started on m2, which is not ready',
     );
-    expect(await m1.type('holdfast node drain --timeout 5s -- true 2>&1; true')).toContain(
+    expect(await m1.type('holdfast node drain --within 5s -- true 2>&1; true')).toContain(
       'would have no ready node',
     );
     await runsOn('redis-server', m1);

@@ -78,7 +78,7 @@ export {
   skippedEntriesOption,
   skippedEntriesText,
 } from './configuration/skipped-entries.ts';
-export { isStorage, statefulKind } from './configuration/stateful-agents.ts';
+export { isStorage } from './configuration/stateful-agents.ts';
 export {
   type BlockById,
   plainValue,

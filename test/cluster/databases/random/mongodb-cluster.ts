@@ -113,7 +113,8 @@ export class MongodbCluster extends TestedCluster {
     for (const statement of statements)
       output = await this.#send(statement, node.name).catch((error) => {
         // A member that has become the primary meanwhile needs no repair.
-        if (statement === mongodb.repairReplica && /primaries can't modify/.test(`${error}`)) return 'primary';
+        if (statement === mongodb.repairReplica && /primaries can't modify/.test(`${error}`))
+          return 'primary';
         throw error;
       });
     return output;
