@@ -194,6 +194,10 @@ describe.skipIf(isMissing({ mongod: MONGODB_DIRECTORY !== undefined }, 'the Mong
       });
       file('record', 'initiated=true');
       await expect.poll(monitoredState, PATIENCE).toBe('primary');
+      // A new primary accepts writes only a moment after its election.
+      await expect
+        .poll(async () => (await admin.command({ hello: 1 })).isWritablePrimary, PATIENCE)
+        .toBe(true);
       await client.db('shop').collection('orders').insertOne({});
       expect(report()?.warnings?.join()).toContain('writeConcernMajorityJournalDefault');
 

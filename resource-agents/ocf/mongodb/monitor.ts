@@ -1,5 +1,6 @@
 import { AgentError, type AgentState, ReplicationBoard } from '@holdfast/agent-sdk';
 import { type CopyReport, HOST_DECLINED_CODE } from '@holdfast/model';
+import { diskFullReason } from '../../shared/database/disk-space.ts';
 import { isSilence, NoResponseError, withServer } from './connection.ts';
 import { markSynchronized, missingFilesReason } from './data-directory.ts';
 import { initiateIfSafe } from './initiate.ts';
@@ -53,7 +54,10 @@ export async function monitor(context: Context): Promise<AgentState> {
   }
   endStart(context);
   const missing = missingFilesReason(context);
+  // A member goes on in its preallocated journal, and fails only when an election makes it write elsewhere.
+  const full = diskFullReason(context.parameters.dbpath);
   if (missing !== undefined) report = { ...report, incomplete: true, trouble: missing };
+  else if (full !== undefined) report = { ...report, trouble: full };
   else if (report.replicaSet?.state === UNINITIATED)
     report = { ...report, trouble: await initiationOutcome(context, report, reports) };
   await withCluster(context, () => board.report(report));
