@@ -1,5 +1,4 @@
-// @module-tag system
-// @module-tag scalable
+// @module-tag soak
 
 import { readFileSync } from 'node:fs';
 import type { ConfigurationChange } from '@holdfast/model';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from '../../harness/loopback/unit-daemon.ts';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

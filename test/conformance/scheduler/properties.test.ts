@@ -1,5 +1,4 @@
-// @module-tag system
-// @module-tag scalable
+// @module-tag soak
 // @module-tag slow
 // @module-tag recorded
 

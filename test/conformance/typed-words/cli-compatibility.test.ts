@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 // @module-tag recorded
 
 import { existsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
