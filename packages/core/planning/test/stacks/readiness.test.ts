@@ -32,7 +32,7 @@ const warned = (cluster: StackCluster, wanted: string) =>
   (cluster.status().warningDetails ?? []).flatMap(({ code, nodes }) => (code === wanted ? nodes : []));
 
 describe('a node that is not ready', () => {
-  test('is named, and is passed over in a failover', () => {
+  test('is named, and is skipped in a failover', () => {
     const cluster = new StackCluster(site());
     report(cluster, 'n2', 'web', 'unready');
     expect([warned(cluster, 'NODE_NOT_READY'), cluster.takeInterruptions()]).toEqual([['n2'], []]);

@@ -69,7 +69,7 @@ function isAllowed(top: ResourceInstance, { index }: NodeInstance): boolean {
 }
 
 /**
- * Whether a ban from a node would move something that runs there, or would override an operator who has sent the
+ * Whether a ban from a node would move something that runs there, or would override an operator who has moved the
  * resource there.
  */
 function isBoundTo(top: ResourceInstance, node: NodeInstance): boolean {

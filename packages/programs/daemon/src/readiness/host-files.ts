@@ -7,7 +7,7 @@ const MAX_LINKS = 20;
 
 /** Returns the start of a file, or undefined if it cannot be read. */
 export async function readStart(path: string, bytes = 65_536): Promise<string | undefined> {
-  // Without O_NONBLOCK, a named pipe would block a thread of the pool for good.
+  // Without O_NONBLOCK, a named pipe would block a thread of the pool forever.
   const file = await open(path, 0o4000).catch(() => undefined);
   try {
     const read = await file?.read({ buffer: Buffer.allocUnsafe(bytes) });

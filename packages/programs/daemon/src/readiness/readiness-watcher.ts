@@ -161,7 +161,7 @@ export class ReadinessWatcher implements Observer {
     this.#files.keepOnly(new Set(this.#subjects.keys()));
   }
 
-  /** Watches the resources that the cluster may start here. A changed definition is checked anew. */
+  /** Watches the resources that the cluster may start here. A changed definition is checked again. */
   #select(resources: StatusReport['resources']): void {
     const watched = new Map<string, Watched>();
     for (const { id, nodes, managed, maintenance, disabled } of resources) {
