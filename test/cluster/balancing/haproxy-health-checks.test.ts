@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { describeCommands, POSTGRES, testSwitchover } from './fixtures/commands-suite.ts';
 

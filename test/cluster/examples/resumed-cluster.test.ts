@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { execFile, spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

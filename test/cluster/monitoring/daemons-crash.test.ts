@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

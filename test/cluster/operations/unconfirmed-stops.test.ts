@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';

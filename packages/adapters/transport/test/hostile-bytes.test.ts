@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

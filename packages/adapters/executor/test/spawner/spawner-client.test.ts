@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { execFileSync, spawn } from 'node:child_process';
 import {
