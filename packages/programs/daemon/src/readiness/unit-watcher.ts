@@ -23,8 +23,11 @@ import type { Observer } from '../lifecycle/observer.ts';
 
 /** Interval at which the running units are listed, which starts no process. */
 const TICK_MS = 2000;
-/** Interval at which systemd is asked about all units. It grows with their number, so that the cost does not. */
-const READ_MS = { least: 15_000, perUnit: 600 };
+/**
+ * Interval at which systemd is asked about all units. It grows with their number, so that the cost does not: systemd
+ * loads an inactive unit for each query. Timers are read more often, because nothing else shows a second instance.
+ */
+const READ_MS = { least: 15_000, perUnit: 2400, perTimer: 600 };
 /** Delay after a change of the configuration, so that the starts that follow it come first. */
 const CHANGE_DELAY_MS = 1000;
 /** systemd keeps a link here for each unit with processes. It is only a hint: a probe or systemctl confirms it. */
@@ -58,6 +61,7 @@ export class UnitWatcher implements Observer {
   #agents: readonly string[] = [];
   #status: StatusReport | undefined;
   #readAtMs = 0;
+  #timersReadAtMs = 0;
   /** Set from when a tick is scheduled until it has finished. */
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
@@ -115,6 +119,7 @@ export class UnitWatcher implements Observer {
 
   async #tick(): Promise<void> {
     if (performance.now() >= this.#readAtMs) await this.#readAll();
+    else await this.#readTimers();
     const { self } = this.#options.seen;
     const status = this.#status;
     if (this.#isStopped || !status?.quorate) return;
@@ -151,6 +156,7 @@ export class UnitWatcher implements Observer {
   async #readAll(): Promise<void> {
     const agents = this.#agents;
     this.#readAtMs = performance.now() + Math.max(READ_MS.least, READ_MS.perUnit * agents.length);
+    this.#timersReadAtMs = performance.now();
     if (agents.length === 0) this.#units.clear();
     // Silence of systemd does not show that a risk has ended.
     if ((agents.length > 0 && !(await this.read(agents))) || this.#isStopped) return;
@@ -159,6 +165,14 @@ export class UnitWatcher implements Observer {
     const resources = configuration.resources.filter(({ kind }) => kind !== 'clone');
     const exclusive = [...namedAgents({ ...configuration, resources }).keys()];
     this.#publish(risksAmong(this.#units, exclusive, agents));
+  }
+
+  async #readTimers(): Promise<void> {
+    const timers = this.#agents.filter((each) => each.endsWith('.timer'));
+    const intervalMs = Math.max(READ_MS.least, READ_MS.perTimer * timers.length);
+    if (timers.length === 0 || performance.now() < this.#timersReadAtMs + intervalMs) return;
+    this.#timersReadAtMs = performance.now();
+    await this.read(timers);
   }
 
   /** A probe lets the leader decide, as it does for any instance that it did not expect. */
