@@ -48,7 +48,13 @@ async function runEpisodes(subject: Subject, cluster: TestedCluster, report: Run
   const seed = new RandomChoices(String(SEED));
   const known = new Set<string>();
   /** Runs a cell of the table of conditions, whose judge needs it to be the only fault. Returns the primary. */
-  const runCondition = async (number: number, primary: Machine) => {
+  const runCondition = async (number: number, current: Machine) => {
+    let primary = current;
+    // A replica that is started by hand with a lowered setting exits, so the episode's settings are applied first.
+    if ((await cluster.command(current, 'db status')).includes('restart pending')) {
+      await cluster.command(current, 'db restart');
+      primary = await cluster.awaitHealthy();
+    }
     const [condition, cell] = drawInRounds(seed.fork('conditions'), number, [...cellsOf(subject)]);
     report.episodes.push(`after episode ${number}: ${condition}`);
     report.log(`after episode ${number}: ${condition} (primary ${primary.name})`);
