@@ -13,7 +13,7 @@ import {
 } from '@holdfast/model';
 import type { NodeContext } from '@holdfast/node';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
-import { decodedOperations } from './staged-requests.ts';
+import { decodedOperations, mentionsAny } from './staged-requests.ts';
 
 /** Refuses a change that rule 30 forbids. What an earlier version has stored may stay, so that it can be edited. */
 export function guaranteeError(
@@ -22,11 +22,7 @@ export function guaranteeError(
 ): HoldfastError | undefined {
   if (request.kind !== 'change' && request.kind !== 'changeStaged') return undefined;
   const { configuration, staged, withdrawn } = context.replica.state;
-  // Decoding a large change blocks the leader, so a cluster that does not use the attribute is spared it.
-  const isNamed =
-    request.kind === 'change'
-      ? JSON.stringify(request.change ?? null).includes(`"${GUARANTEE}"`)
-      : staged.includes(request.id, `"${GUARANTEE}"`);
+  const isNamed = mentionsAny(staged, request, [GUARANTEE]);
   if (!isNamed && !withdrawn && !mentionsGuarantee(configuration.configuration)) return undefined;
   const operations = decodedOperations(staged, request);
   return operations instanceof HoldfastError ? operations : errorOf(context, operations);

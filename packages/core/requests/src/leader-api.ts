@@ -32,6 +32,7 @@ import { JoinHandler } from './join-handler.ts';
 import { MemberChanges } from './member-changes.ts';
 import { protectedDeletionError } from './protected-deletions.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
+import { sharedDataError } from './shared-data-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';
 import { TimingRequests } from './timing-requests.ts';
@@ -191,7 +192,7 @@ export class LeaderApi {
     }
   }
 
-  /** Raft ReadIndex (S4): returns an index confirmed by a majority. The requesting node then reads its own state. */
+  /** Every change passes here, whichever interface it comes from. */
   #validate(leadership: Leadership, request: ApiRequest | ReadIndexRequest): ApiResponse | undefined {
     const operations = operationsOf(request);
     const { configuration, featureLevel } = this.#context.replica.state;
@@ -201,6 +202,7 @@ export class LeaderApi {
       unsupportedError(configuration.configuration, operations) ??
       secretReferenceError(request, configuration.configuration, featureLevel) ??
       guaranteeError(this.#context, request) ??
+      sharedDataError(this.#context, request) ??
       protectedDeletionError(
         this.#context,
         request,
@@ -209,6 +211,7 @@ export class LeaderApi {
     return error ? { ok: false, error: error.toJSON() } : undefined;
   }
 
+  /** Raft ReadIndex (S4): returns an index confirmed by a majority. The requesting node then reads its own state. */
   #readIndex(respond: Respond): void {
     const { replica, nowMs } = this.#context;
     replica.read((index) => {

@@ -28,6 +28,18 @@ function isCount(value: unknown): boolean {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
+/** Returns true if a change has one of these strings. Decoding a large change to find out would block the leader. */
+export function mentionsAny(
+  staged: ReplicatedState['staged'],
+  request: Extract<ApiRequest, { kind: 'change' | 'changeStaged' }>,
+  strings: readonly string[],
+): boolean {
+  const json = request.kind === 'change' ? JSON.stringify(request.change ?? null) : '';
+  return strings.some((each) =>
+    request.kind === 'change' ? json.includes(`"${each}"`) : staged.includes(request.id, `"${each}"`),
+  );
+}
+
 /** Decodes all operations of a change, whether it is sent whole or in parts. This is slow for a large change. */
 export function decodedOperations(
   staged: ReplicatedState['staged'],

@@ -20,6 +20,7 @@ export {
 export { type AgentMetadataResult, parseAgentMetadata } from './agent-metadata/parse-agent-metadata.ts';
 export { pidFileOf } from './agent-metadata/pid-file.ts';
 export { suggestAgent } from './agent-metadata/suggest-name.ts';
+export { type UniqueGroup, uniqueGroupsOf, uniqueKeyOf } from './agent-metadata/unique-parameters.ts';
 export { declaredConfiguration } from './apply/declared-configuration.ts';
 export { withProtectionOf } from './apply/operational-state.ts';
 export { type CibWarning, childOf } from './cib-xml/element-reader.ts';

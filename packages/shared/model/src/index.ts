@@ -22,7 +22,12 @@ export {
   withdrawnServices,
 } from './change/withdrawn-availability.ts';
 export * from './clock-skew.ts';
-export { addressParameters, isOwnAddressAgent, virtualIpsOf } from './configuration/address-agents.ts';
+export {
+  ADDRESS_AGENTS,
+  addressParameters,
+  isOwnAddressAgent,
+  virtualIpsOf,
+} from './configuration/address-agents.ts';
 export * from './configuration/alerts.ts';
 export * from './configuration/attributes.ts';
 export {
@@ -158,6 +163,12 @@ export { findIneffectiveSettings, ignoredRuleWarning } from './validate/find-ine
 export { findProposalErrors } from './validate/find-proposal-errors.ts';
 export { replicatedRedisIds } from './validate/find-redis-risks.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';
+export {
+  DATA_AGENT_TYPES,
+  dataDirectoriesOf,
+  dataParameterOf,
+  findSharedData,
+} from './validate/find-shared-data.ts';
 export type { Finding } from './validate/finding.ts';
 export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';
 export { agentsIn, namedAgents } from './validate/named-agents.ts';

@@ -37,6 +37,7 @@ export const WARNING_LEVELS = {
   POLICY_ENGINE_FAILED: 'warning',
   CONFIGURATION_IGNORED: 'warning',
   SHARED_ADDRESS: 'warning',
+  SHARED_DATA: 'warning',
   START_REFUSED: 'warning',
   AGENT_BROKEN: 'warning',
   STOP_FENCING_USED: 'warning',

@@ -1,5 +1,5 @@
 import type { StatusReport } from '@holdfast/client';
-import type { AdvisedAction, ConfigurationDraft, XmlElement } from '@holdfast/formats';
+import type { AdvisedAction, ConfigurationDraft, UniqueGroup, XmlElement } from '@holdfast/formats';
 import { HoldfastError, type NodeState, type OptionRule, scanArguments } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import type { MembersView } from './views/members-view.ts';
@@ -32,7 +32,7 @@ export interface ResolvedAgent {
   /** Whether the agent is a fence agent that must unfence a node before it runs resources. */
   readonly unfences: boolean;
   /** Parameters whose values must be unique among resources. Undefined if the agent takes no parameters. */
-  readonly unique: readonly string[] | undefined;
+  readonly unique: readonly UniqueGroup[] | undefined;
 }
 
 /** A configuration change that has no single equivalent Holdfast command. */

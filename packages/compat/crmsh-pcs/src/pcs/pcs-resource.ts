@@ -1,4 +1,4 @@
-import { type ConfigurationDraft, findInBlocks } from '@holdfast/formats';
+import { type ConfigurationDraft, findInBlocks, type UniqueGroup, uniqueKeyOf } from '@holdfast/formats';
 import { HoldfastError, type Primitive, REMOTE_ALTERNATIVE } from '@holdfast/model';
 import { freshId, type PcsArguments, type PcsEdit, sections, usageError } from './pcs-arguments.ts';
 import { addToGroup, cloneResource } from './pcs-groups-and-clones.ts';
@@ -94,7 +94,7 @@ function isUnitCheck(agentClass: string | undefined, name: string): boolean {
 function checkParameters(
   draft: ConfigurationDraft,
   { id, class: agentClass, provider, type, params }: Primitive,
-  unique: readonly string[] | undefined,
+  unique: readonly UniqueGroup[] | undefined,
 ): void {
   if (
     unique === undefined &&
@@ -106,10 +106,15 @@ function checkParameters(
     const { primitive } = each;
     if (primitive.class !== agentClass || primitive.provider !== provider || primitive.type !== type)
       continue;
-    const same = unique?.find((name) => {
-      const value = findInBlocks(params, name);
-      return value !== undefined && value === findInBlocks(primitive.params, name);
-    });
+    const same = unique
+      ?.find((group) => {
+        const [own, other] = [params, primitive.params].map((blocks) =>
+          uniqueKeyOf(group, (name) => findInBlocks(blocks, name)),
+        );
+        return own !== undefined && own === other;
+      })
+      ?.map(({ name }) => name)
+      .join(', ');
     if (same !== undefined)
       throw usageError(
         `${id} and ${primitive.id} cannot have the same value for ${same}; use --force to override`,

@@ -1,6 +1,6 @@
 import { adviceOf, describeAgent, installedAgents } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { type AdvisedAction, type AgentMetadata, needsUnfencing } from '@holdfast/formats';
+import { type AdvisedAction, type AgentMetadata, needsUnfencing, uniqueGroupsOf } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { type ResolvedAgent, usageError } from './pcs-arguments.ts';
 
@@ -31,7 +31,7 @@ export async function resolveAgent(
   }
   const metadata = await descriptionOf(client, name);
   if (metadata === undefined) return { ...NO_AGENT, name };
-  const unique = metadata.parameters.flatMap((each) => (each.uniqueGroup === undefined ? [] : [each.name]));
+  const unique = uniqueGroupsOf(metadata);
   return { name, advice: adviceOf(metadata), unfences: needsUnfencing(metadata), unique };
 }
 

@@ -1,5 +1,11 @@
 import { checkAgents, knownAgents, unreadableAgentWarning } from '@holdfast/formats';
-import { type Configuration, type Finding, HoldfastError, namedAgents } from '@holdfast/model';
+import {
+  type Configuration,
+  type Finding,
+  HoldfastError,
+  namedAgents,
+  validateConfiguration,
+} from '@holdfast/model';
 import {
   type AgentsReport,
   type AgentsRequest,
@@ -17,7 +23,7 @@ export interface ChangeCheckHost {
 
 /**
  * Adds agent validation to the response of a successful dry run. Like the CLI, it fails if the agents' metadata shows
- * that the change cannot work, and otherwise adds their warnings.
+ * that the change cannot work, and otherwise adds the warnings that the CLI would print.
  * @param response the leader's response to the dry run
  */
 export async function withAgentCheck(
@@ -51,6 +57,10 @@ export async function withAgentCheck(
   const unchecked = unreadable
     .filter(({ agent }) => !oldUsers.has(agent))
     .map((each) => unreadableAgentWarning(`${users.get(each.agent)}`, each));
-  const warnings = [...unchecked, ...problems('warning')];
+  const stored = new Set(validateConfiguration(before).warnings.map(({ problem }) => problem));
+  const general = validateConfiguration(next).warnings.flatMap(({ problem }) =>
+    stored.has(problem) ? [] : problem,
+  );
+  const warnings = [...general, ...unchecked, ...problems('warning')];
   return { ok: true, value: { ...(response.value as object), warnings } };
 }

@@ -23,6 +23,7 @@ import { checkTimeouts } from './check-timeouts.ts';
 import { genericParameters, isGenericParameter, TARGET_ARGUMENTS } from './generic-parameters.ts';
 import { type KnownAgent, type KnownAgents, parameterProblem } from './known-agent.ts';
 import { type Named, suggestName } from './suggest-name.ts';
+import { findDuplicates } from './unique-parameters.ts';
 
 type Agent = Primitive | Template;
 type ReportProblem = (level: Finding['level'], problem: string) => void;
@@ -76,7 +77,7 @@ export function checkAgents(configuration: Configuration, known: KnownAgents): F
         });
       }
     }
-  return findings;
+  return [...findings, ...findDuplicates(configuration, known)];
 }
 
 /**

@@ -3,11 +3,10 @@ import { ADDRESS_AGENTS, ADDRESS_SET_AGENT, virtualIpsOf } from '../configuratio
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
-import type { Primitive, Resource } from '../configuration/resource.ts';
-import type { Rule } from '../configuration/rule.ts';
+import type { Resource } from '../configuration/resource.ts';
 import { resourceBlocks, unconditionalBlocks } from '../configuration/unconditional-blocks.ts';
 import { shortestIpv6 } from '../values/ip-address.ts';
-import { INFINITY_SCORE, parseScore } from '../values/score.ts';
+import { exclusions, type Owner } from './exclusions.ts';
 import type { Finding } from './finding.ts';
 
 const POOL = 'holdfast:pool';
@@ -18,11 +17,6 @@ const CACHE = new WeakMap<Configuration, readonly Finding[]>();
 interface Claim {
   readonly what: string;
   readonly by: Owner;
-}
-
-interface Owner {
-  readonly primitive: Primitive;
-  readonly resource: Resource;
 }
 
 /**
@@ -109,39 +103,4 @@ function canonicalAddress(text: string, nic = ''): string | undefined {
   if (shortest === undefined) return undefined;
   // Link-local addresses on different links are distinct, so the zone is part of the address.
   return /^fe[89ab]/.test(shortest) && zone !== '' ? `${shortest}%${zone}` : shortest;
-}
-
-/** Returns a test for whether two resources are anti-colocated, or both controlled by date rules or tickets. */
-function exclusions({ constraints, tags }: Configuration): (a: Owner, b: Owner) => boolean {
-  const namesOf = ({ primitive, resource }: Owner): ReadonlySet<string> => {
-    const names = new Set([primitive.id, primitive.template ?? primitive.id, ...containersOf(resource)]);
-    for (const { id, members } of tags) if (members.some((each) => names.has(each))) names.add(id);
-    return names;
-  };
-  const antiColocations = constraints.flatMap((each) => {
-    if (each.kind !== 'colocation' || parseScore(each.score ?? '') !== -INFINITY_SCORE) return [];
-    return [[each.resource, each.withResource, ...each.sets.flatMap(({ members }) => members)]];
-  });
-  const timed = constraints.flatMap((each) => {
-    const isTimed = each.kind === 'ticket' || (each.kind === 'location' && each.rules.some(hasDate));
-    return isTimed ? [each.resource, ...each.sets.flatMap(({ members }) => members)] : [];
-  });
-  return (a, b) => {
-    const [ofA, ofB] = [namesOf(a), namesOf(b)];
-    const names = (known: ReadonlySet<string>) => (id: string | undefined) =>
-      id !== undefined && known.has(id);
-    if (timed.some(names(ofA)) && timed.some(names(ofB))) return true;
-    // The resources must be on different sides of the constraint. It does not separate two resources on one side.
-    return antiColocations.some((ends) =>
-      ends.some((end, at) => names(ofA)(end) && ends.some((other, to) => to !== at && names(ofB)(other))),
-    );
-  };
-}
-
-function containersOf(resource: Resource): string[] {
-  return resource.kind === 'clone' ? [resource.id, ...containersOf(resource.child)] : [resource.id];
-}
-
-function hasDate({ expressions }: Rule): boolean {
-  return expressions.some((each) => (each.kind === 'rule' ? hasDate(each) : each.kind === 'date'));
 }

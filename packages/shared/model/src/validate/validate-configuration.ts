@@ -17,6 +17,7 @@ import { findLoops } from './find-loops.ts';
 import { findProposalErrors } from './find-proposal-errors.ts';
 import { findRedisRisks } from './find-redis-risks.ts';
 import { findSharedAddresses } from './find-shared-addresses.ts';
+import { findSharedData } from './find-shared-data.ts';
 import { findTooManyPairs } from './find-too-many-pairs.ts';
 import type { Finding } from './finding.ts';
 
@@ -53,6 +54,7 @@ export function validateConfiguration(
     ...fencingWarnings(configuration),
     ...findRedisRisks(configuration),
     ...findSharedAddresses(configuration),
+    ...sharedDataWarnings(configuration, options.nodes),
     ...findProposalErrors(entities),
     ...findGuaranteeErrors(configuration),
     ...findHiddenCharacters(entities),
@@ -62,6 +64,13 @@ export function validateConfiguration(
     errors: findings.filter((each) => each.level === 'error').slice(0, LIMITS.reportedProblems),
     warnings: findings.filter((each) => each.level === 'warning').slice(0, LIMITS.reportedProblems),
   };
+}
+
+/** The leader refuses such a change, because only it knows which nodes can run resources. */
+function sharedDataWarnings(configuration: Configuration, nodes?: readonly string[]): Finding[] {
+  const names = nodes ?? configuration.nodes.map(({ name }) => name);
+  const found = findSharedData(configuration, names.length > 0 ? names : ['any node']);
+  return found.map((each) => ({ ...each, level: 'warning' }));
 }
 
 /** Warns about location constraints that name an unknown node. This is allowed, but is often a typo. */

@@ -1,0 +1,34 @@
+import {
+  DATA_AGENT_TYPES,
+  dataDirectoriesOf,
+  findingsError,
+  findSharedData,
+  HoldfastError,
+  roughlyApplied,
+} from '@holdfast/model';
+import type { NodeContext } from '@holdfast/node';
+import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
+import { decodedOperations, mentionsAny } from './staged-requests.ts';
+
+/** Refuses a change that puts two resources on one data directory. What an earlier version has stored may stay. */
+export function sharedDataError(
+  { replica }: NodeContext,
+  request: ApiRequest | ReadIndexRequest,
+): HoldfastError | undefined {
+  if (request.kind !== 'change' && request.kind !== 'changeStaged') return undefined;
+  const { configuration, staged, members } = replica.state;
+  const present = configuration.configuration;
+  const isUnconcerned =
+    present.templates.length === 0 &&
+    dataDirectoriesOf(present).size === 0 &&
+    !mentionsAny(staged, request, DATA_AGENT_TYPES);
+  if (isUnconcerned) return undefined;
+  const operations = decodedOperations(staged, request);
+  if (operations instanceof HoldfastError) return operations;
+  const nodes = [...members.values()].flatMap(({ name, witness }) => (witness ? [] : name));
+  const stored = new Set(findSharedData(present, nodes).map(({ problem }) => problem));
+  const added = findSharedData(roughlyApplied(present, operations), nodes).filter(
+    ({ problem }) => !stored.has(problem),
+  );
+  return added.length > 0 ? findingsError(added) : undefined;
+}
