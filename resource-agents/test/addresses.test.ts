@@ -46,6 +46,15 @@ function virtualIps(host: string): string[] {
 const routesOf = (host: string) =>
   sh(`for f in 4 6; do ip -n ${host} -$f route show protocol 199; done`).match(/^\S+/gm) ?? [];
 
+/** Stops the set on the first host, with a script in place of a tool. `TOOL` in it stands for the real one. */
+function stopWith(tool: string, script: string, values: Values) {
+  const bin = join(agents.directory, `wrapped-${tool}`);
+  mkdirSync(bin);
+  writeFileSync(join(bin, tool), script.replaceAll('TOOL', sh(`command -v ${tool}`).trim()), { mode: 0o755 });
+  agents.wrap(`wrapped-${tool}`, 'addresses', `ip netns exec ${one} env PATH=${bin}:/usr/sbin:/usr/bin`);
+  return agents.run(`wrapped-${tool}:addresses`, 'stop', values, { resource: one });
+}
+
 /** Runs JavaScript on a host until the test finishes, and returns the lines that it prints. */
 function node(host: string, code: string) {
   const child = spawn('ip', ['netns', 'exec', host, process.execPath, '--eval', code]);
@@ -242,6 +251,36 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
     await run(one, 'stop', values, 0);
     await expect.poll(() => lines.slice(4).sort()).toEqual(['10.0.1.1 ECONNRESET', 'fd00::1:1 ECONNRESET']);
     expect(inside(one, 'ss -Htan').match(/^\S+/gm)).toEqual(['LISTEN', 'ESTAB', 'ESTAB']);
+  });
+
+  test('accepts no connection from a client that reconnects at once after its reset', async () => {
+    const values = { addresses: '10.0.1.2; fd00::1:2' };
+    await run(one, 'start', values, 0);
+    await once(
+      node(one, "net.createServer((each) => each.on('error', () => {})).listen(82, console.log)"),
+      'line',
+    );
+    const lines: string[] = [];
+    node(
+      client,
+      `const follow = (ip) => net.connect(82, ip, () => console.log(ip)).on('error', () => follow(ip));
+      ['10.0.1.2', 'fd00::1:2'].forEach(follow)`,
+    ).on('line', (line) => lines.push(line));
+    await expect.poll(() => lines.length).toBe(2);
+    const slow = '#!/bin/sh\nTOOL "$@"; code=$?; sleep 0.3; exit $code\n';
+    expect(await stopWith('ss', slow, values)).toMatchObject({ rcCode: 0 });
+    expect([lines.length, inside(one, 'ss -Htn')]).toEqual([2, '']);
+  });
+
+  test('does not take an interrupted listing for a complete one', async () => {
+    const values = { addresses: '10.0.1.3' };
+    await run(one, 'start', values, 0);
+    const interrupted = `#!/bin/sh
+[ "$*" = '-json address show' ] && mkdir "$0.once" 2> /dev/null || exec TOOL "$@"
+echo '[]'; echo 'Dump was interrupted and may be inconsistent.' >&2
+`;
+    expect(await stopWith('ip', interrupted, values)).toMatchObject({ rcCode: 0 });
+    expect(virtualIps(one)).toEqual([]);
   });
 
   test('warns if the kernel leaves a connection open, although ss reports success', async () => {

@@ -6,7 +6,8 @@ import {
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { canonicalAddress, type NetworkInterface } from '../../shared/network/network.ts';
+import { listAddresses } from '../../shared/network/list-addresses.ts';
+import { canonicalAddress } from '../../shared/network/network.ts';
 import { isArpSuppressed, restoreSettings, suppressArp, wrongSettings } from './arp-settings.ts';
 
 const PARAMETERS = {
@@ -81,8 +82,7 @@ function hostCidr({ parameters: { ip } }: Context): string {
 }
 
 async function hasAddress(context: Context): Promise<boolean> {
-  const text = await context.runChecked('ip', ['-json', 'address', 'show', 'dev', 'lo']);
   const wanted = canonicalAddress(context.parameters.ip);
-  const all = JSON.parse(text) as Partial<NetworkInterface>[];
-  return all.some(({ addr_info = [] }) => addr_info.some(({ local }) => canonicalAddress(local) === wanted));
+  const all = (await listAddresses(context)).filter(({ ifname }) => ifname === 'lo');
+  return all.some(({ addr_info }) => addr_info.some(({ local }) => canonicalAddress(local) === wanted));
 }

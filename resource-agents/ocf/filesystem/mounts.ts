@@ -11,8 +11,18 @@ export interface Mount {
   readonly options: readonly string[];
 }
 
+const MAX_READINGS = 10;
+
+/** Before Linux 5.8, a reading can skip entries if another filesystem is unmounted meanwhile. */
+function readOwnMounts(): string {
+  const read = () => readFileSync('/proc/self/mountinfo', 'utf8');
+  let [earlier, later] = [read(), read()];
+  for (let count = 2; earlier !== later && count < MAX_READINGS; count++) [earlier, later] = [later, read()];
+  return later;
+}
+
 /** Lists all mounts in the order in which they were mounted. */
-export function listMounts(mountinfo = readFileSync('/proc/self/mountinfo', 'utf8')): Mount[] {
+export function listMounts(mountinfo = readOwnMounts()): Mount[] {
   return mountinfo
     .split('\n')
     .filter((line) => line !== '')

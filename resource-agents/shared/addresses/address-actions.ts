@@ -6,7 +6,8 @@ import {
   EXIT_CODE,
 } from '@holdfast/agent-sdk';
 import type { VirtualIp } from '@holdfast/model';
-import { isInNetwork, linkProblem, type NetworkInterface, parseInterfaces } from '../network/network.ts';
+import { listAddresses } from '../network/list-addresses.ts';
+import { isInNetwork, linkProblem, type NetworkInterface } from '../network/network.ts';
 import { addressFinder } from './host-interfaces.ts';
 import { type AddressOnInterface, announceOnce, findOtherHolder } from './neighbours.ts';
 import { entryId, skippedByLastHolder } from './skipped-entries.ts';
@@ -19,7 +20,7 @@ export async function probeAddresses(
   context: AgentContext,
   addresses: readonly VirtualIp[],
 ): Promise<ActionResult> {
-  const interfaces = await readInterfaces(context);
+  const interfaces = await listAddresses(context);
   const targets: AddressOnInterface[] = [];
   let problem: Error | undefined;
   // An answer for a skipped address is not the last holder's. The start checks it.
@@ -45,17 +46,13 @@ export async function announceAddresses(
   context: AgentContext,
   addresses: readonly VirtualIp[],
 ): Promise<ActionResult> {
-  const find = addressFinder(await readInterfaces(context));
+  const find = addressFinder(await listAddresses(context));
   const found = addresses.flatMap((ip) => find(ip) ?? []).filter(({ listed }) => !listed.tentative);
   if (found.length === 0) return { code: EXIT_CODE.notRunning };
   await announceOnce(found.filter(({ on }) => linkProblem(on) === undefined));
   const [problem] = found.flatMap(({ on }) => linkProblem(on) ?? []);
   if (problem !== undefined) throw new AgentError(problem);
   return { code: EXIT_CODE.ok };
-}
-
-async function readInterfaces(context: AgentContext): Promise<NetworkInterface[]> {
-  return parseInterfaces(await context.runChecked('ip', ['-json', 'address', 'show']));
 }
 
 /** Returns the interface on which to ask for an address, or the reason why this host cannot ask. */

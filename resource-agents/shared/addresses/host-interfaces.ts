@@ -3,12 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type AgentContext, AgentError, NotInstalledError, PermissionError } from '@holdfast/agent-sdk';
 import type { VirtualIp } from '@holdfast/model';
 import { runIpBatch } from '../network/ip-batch.ts';
+import { LIST_ADDRESSES, listAddresses } from '../network/list-addresses.ts';
 import {
   canonicalAddress,
   type InterfaceAddress,
   linkProblem,
   type NetworkInterface,
-  parseInterfaces,
 } from '../network/network.ts';
 import type { AddressSet } from './address-set.ts';
 import { addedTest, keyOf } from './set-record.ts';
@@ -34,10 +34,7 @@ const indexes = new WeakMap<readonly NetworkInterface[], ReadonlyMap<string, Fou
 export async function listInterfaces(set: AddressSet): Promise<readonly NetworkInterface[]> {
   const known = listings.get(set.context);
   if (known !== undefined) return known;
-  const args = ['-json', 'address', 'show'];
-  const { code, stdout, stderr } = await set.context.run('ip', args);
-  if (code !== 0) throw ipError(set, args, code, stderr.trim());
-  const all = parseInterfaces(stdout);
+  const all = await listAddresses(set.context, (code, stderr) => ipError(set, LIST_ADDRESSES, code, stderr));
   listings.set(set.context, all);
   return all;
 }

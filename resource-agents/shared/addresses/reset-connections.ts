@@ -1,4 +1,7 @@
+import { runIpBatch } from '../network/ip-batch.ts';
+import { listAddresses } from '../network/list-addresses.ts';
 import type { AddressSet } from './address-set.ts';
+import { addressFinder, type FoundAddress } from './host-interfaces.ts';
 
 /** The kernel limits the size of a filter. */
 const ADDRESSES_PER_CALL = 100;
@@ -7,11 +10,57 @@ const TIMEOUT_MS = 2000;
 const STATES = ['established', 'close-wait', 'fin-wait-1'].flatMap((state) => ['state', state]);
 
 /**
- * Resets the TCP connections of addresses that are about to be deleted. A client that waits for a response sends
- * nothing, and so would never learn that the address has moved. A failure is only logged.
+ * Resets the TCP connections of addresses, and then has the addresses deleted. A client that waits for a response sends
+ * nothing, and so would never learn that its address has moved.
+ *
+ * The kernel sends a reset only from an address that it has, and the client may reconnect at once. The local routes go
+ * first, because without them the host still sends from the addresses, but accepts nothing for them.
  */
-export async function resetConnections({ context }: AddressSet, addresses: readonly string[]): Promise<void> {
-  if (!context.parameters.reset_connections) return;
+export async function withoutConnections(
+  { context }: AddressSet,
+  leaving: readonly FoundAddress[],
+  remove: () => Promise<void>,
+): Promise<void> {
+  if (!context.parameters.reset_connections || leaving.length === 0) return remove();
+  const changeRoutes = async (verb: 'del' | 'add', some: readonly FoundAddress[]) => {
+    const commands = some.map(({ address, on }) => [
+      'route',
+      verb,
+      'local',
+      address,
+      'dev',
+      on.ifname,
+      'table',
+      'local',
+      'proto',
+      'kernel',
+    ]);
+    const failure = await runIpBatch(context, commands, {
+      isDone: /No such process|File exists|Cannot find device/,
+    });
+    if (failure)
+      context.log('warn', `cannot ${verb === 'del' ? 'delete' : 'restore'} a local route: ${failure.stderr}`);
+  };
+  await changeRoutes('del', leaving);
+  try {
+    await resetConnections(
+      context,
+      leaving.map(({ address }) => address),
+    );
+    await remove();
+  } catch (error) {
+    // An address that stays must keep working.
+    const find = addressFinder(await listAddresses(context).catch(() => leaving.map(({ on }) => on)));
+    await changeRoutes(
+      'add',
+      leaving.filter(({ address }) => find({ address })),
+    );
+    throw error;
+  }
+}
+
+/** A failure is only logged. */
+async function resetConnections(context: AddressSet['context'], addresses: readonly string[]): Promise<void> {
   const batches = Map.groupBy(addresses, (_, at) => Math.floor(at / ADDRESSES_PER_CALL));
   const calls = [...batches.values()].map(async (batch) => {
     const problem = await resetBatch(context, batch);

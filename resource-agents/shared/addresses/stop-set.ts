@@ -12,7 +12,7 @@ import {
   replaceListing,
   withoutAddresses,
 } from './host-interfaces.ts';
-import { resetConnections } from './reset-connections.ts';
+import { withoutConnections } from './reset-connections.ts';
 import { addedTest, readRecord, type SetRecord, withRecordedNics } from './set-record.ts';
 import { deleteAttempted } from './set-routing.ts';
 import { withoutSkipped } from './skipped-entries.ts';
@@ -33,13 +33,12 @@ export async function stopSet(set: AddressSet): Promise<void> {
   const remaining = withoutAddresses(all, found);
   const stays = addressFinder(remaining);
   // A reset needs the routes. The connections of an address that the host also has elsewhere, as on `lo`, still work.
-  await resetConnections(
-    set,
-    found.flatMap(({ address }) => (stays({ address }) ? [] : address)),
-  );
-  await deleteAttempted(set, record?.attempted ?? []);
-  await deleteRouting(set.context, record?.routing ?? []);
-  await deleteAddresses(set, found);
+  const leaving = found.filter(({ address }) => !stays({ address }));
+  await withoutConnections(set, leaving, async () => {
+    await deleteAttempted(set, record?.attempted ?? []);
+    await deleteRouting(set.context, record?.routing ?? []);
+    await deleteAddresses(set, found);
+  });
   // The kernel has confirmed the removal, and the next node is waiting. Other entries for an address stay listed.
   replaceListing(set, remaining);
   completedStops.add(set.context);
