@@ -137,7 +137,11 @@ test.for(CASES)(
       incidents: incidentsAfterLong(status),
       dashboard: row?.level,
       drill: healthProblem(status) === undefined,
-      drain: obstacleToStart('n3', { status, leaving: [], keepsQuorum: true, lagging: [] }) === undefined,
+      drain:
+        obstacleToStart(
+          { node: 'n3', resources: [] },
+          { status, leaving: [], keepsQuorum: true, lagging: [] },
+        ) === undefined,
       balancer: balancerSendsClients(status, /romoted/.test(text)),
     }).toEqual({
       state,

@@ -2,6 +2,7 @@
 
 export { commandOf, proseOf } from '@holdfast/protocol';
 export { assess, isUnheard, levelOf, type NodeHealth, problemsOf } from './assess.ts';
+export { degradedInstances } from './degraded-instances.ts';
 export { describeFailed, retryAfter } from './describe-failure.ts';
 export { countServices, headlineOf, type ServiceCount } from './headline.ts';
 export { isCoveredBy } from './incidents/incident-coverage.ts';

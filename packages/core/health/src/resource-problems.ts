@@ -52,6 +52,13 @@ function currentProblems(
     service === 'off' ? [] : missing.map((each) => ({ ...missingInstance(id, each, failures), ...since }));
   const predicate = predicateOf(health, failures);
   if (predicate === undefined) return instances;
+  if (report.awaitsResource !== undefined) {
+    const cause = `it depends on ${report.awaitsResource}, which is disabled`;
+    const remedy = command('resource', 'start', report.awaitsResource);
+    return [
+      { code: 'RESOURCE_DOWN', level: 'warning', subjects: [id], ...predicate, ...since, cause, ...remedy },
+    ];
+  }
   const warnings = warningsOf(status);
   const isExplained = warnings.some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
   if (isExplained && state !== 'blocked' && !report.failed) return [];

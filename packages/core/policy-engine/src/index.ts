@@ -1,7 +1,7 @@
 /** @holdfast/policy-engine: computes resource placement and the action graph from configuration and status. */
 
 export { computeTransition } from './compute-transition.ts';
-export { awaitedTickets } from './explain/awaited-tickets.ts';
+export { awaitedResources, awaitedTickets } from './explain/awaited-tickets.ts';
 export { describeBlockedStart, startBlockedBy } from './explain/blocked-start.ts';
 export { delayedStarts } from './explain/delayed-starts.ts';
 export { nodeProblem } from './explain/explain.ts';

@@ -149,13 +149,16 @@ export function withMissingPrimary(
 }
 
 /** Adds to the policy engine's forecast the failovers that the state of the replicas rules out. */
-export function withReplicationLosses(
+export function withLosses(
   forecast: readonly LossForecast[],
-  { losses }: Pick<DatabaseHealth, 'losses'>,
+  ...sources: readonly Pick<DatabaseHealth, 'losses'>[]
 ): readonly LossForecast[] {
   return forecast.map((loss) => {
     const isNew = ({ resource }: LostService) => !loss.stops.some((each) => each.resource === resource);
-    const more = (losses.get(loss.member) ?? []).filter(isNew);
+    const more = sources
+      .toReversed()
+      .flatMap(({ losses }) => losses.get(loss.member) ?? [])
+      .filter(isNew);
     return more.length === 0 ? loss : { ...loss, stops: [...more, ...loss.stops] };
   });
 }

@@ -7,9 +7,12 @@ import type { StatusReport } from '@holdfast/protocol';
  */
 export class DegradedTracker {
   #since = new Map<string, number>();
+  /** The resources that were meant to serve in the last report, and have done so. Undefined if there is no report. */
+  #established: ReadonlySet<string> | undefined;
 
   /** @param earlier the newest status report that this node has from before this term */
   constructor(earlier: StatusReport | undefined) {
+    this.#established = earlier && establishedIn(earlier.resources);
     for (const { id, sinceMs } of earlier?.resources ?? [])
       if (sinceMs !== undefined) this.#since.set(`resource ${id}`, sinceMs);
     for (const { name, sinceMs } of earlier?.nodes ?? [])
@@ -30,9 +33,18 @@ export class DegradedTracker {
       const key = `resource ${each.id}`;
       const { service } = assessResource(each, report);
       // An unknown state neither begins nor ends an outage.
-      return stamped(each, key, service === 'unknown' ? this.#since.has(key) : service === 'down');
+      const timed = stamped(each, key, service === 'unknown' ? this.#since.has(key) : service === 'down');
+      const isNew = service === 'down' && this.#established?.has(each.id) === false;
+      return isNew ? { ...timed, isNew: true as const } : timed;
     });
+    this.#established = establishedIn(resources);
     this.#since = next;
     return { ...report, nodes, resources };
   }
+}
+
+function establishedIn(resources: StatusReport['resources']): Set<string> {
+  return new Set(
+    resources.flatMap((each) => (each.isNew || each.disabled || each.awaitsResource ? [] : each.id)),
+  );
 }

@@ -64,6 +64,8 @@ export interface ResourceFacts {
   readonly reasons: Readonly<Record<string, string>>;
   /** For the `reasons` that list every node: their text split by node, and the remedy. @default none */
   readonly unplaced?: PolicyAnswer['unplaced'];
+  /** Per primitive, the disabled one on which it depends. @default none */
+  readonly awaitedResources?: PolicyAnswer['awaitedResources'];
   /** Instances of globally-unique clones. @default none */
   readonly uniqueInstances?: readonly string[];
   /** Postponed moves and restarts of running resources, with what they wait for. */
@@ -118,6 +120,7 @@ export function resourceReports(
     nextRetry: (resource) => retries.next(resource),
     reasons: { ...kept[0]?.answer.reasons, ...Object.fromEntries(inert) },
     unplaced: Object.fromEntries(unplaced),
+    awaitedResources: kept[0]?.answer.awaitedResources,
     uniqueInstances: kept[0]?.answer.uniqueInstances ?? [],
     postponed: postponedMoves(replica.state, kept[0]?.answer),
   });
@@ -334,8 +337,12 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
       reason: `it may run on ${where}, and is taken over when no address of it answers`,
     };
   };
+  const { awaitedResources = {} } = facts;
+  const isIdle = role === 'Stopped' && !blocked && !report.failed && mayRunOn.length === 0;
+  const awaitsResource = isIdle && Object.hasOwn(awaitedResources, id) ? awaitedResources[id] : undefined;
   return {
     ...report,
+    ...(awaitsResource && { awaitsResource }),
     failed: report.failed || unusable !== undefined,
     blocked,
     ...(isAgentBroken && { isAgentBroken }),

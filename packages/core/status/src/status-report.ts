@@ -1,6 +1,6 @@
 import { isCutOff, isMerelyExpired, isVotePresent, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import { countVoters, isMajority, majoritySize } from '@holdfast/consensus';
-import { findSharedAddresses, findUnsupported, isTrue, plainValue } from '@holdfast/model';
+import { findSharedAddresses, findSharedData, findUnsupported, isTrue, plainValue } from '@holdfast/model';
 import { RUNNING_TWICE } from '@holdfast/operator-state';
 import { neverJoined } from '@holdfast/planning';
 import type { NodeModes } from '@holdfast/policy-engine';
@@ -15,7 +15,7 @@ import {
 } from '@holdfast/protocol';
 import { withBackoff } from './backoff-reports.ts';
 import { clockWarnings } from './clock-warnings.ts';
-import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
+import { databaseHealth, withLosses, withMissingPrimary } from './database-health.ts';
 import { degradedAgentWarnings } from './degraded-agent-warnings.ts';
 import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
@@ -34,7 +34,7 @@ import { skippedEntryWarnings } from './skipped-entry-warnings.ts';
 import type { StatusView } from './status-view.ts';
 import { ticketReports, withAwaitedTicket } from './tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from './tickets/ticket-warnings.ts';
-import { trackedCheckWarnings } from './tracked-check-warnings.ts';
+import { trackedCheckLosses, trackedCheckWarnings } from './tracked-check-warnings.ts';
 import {
   fencingWarnings,
   isStoppingAll,
@@ -182,6 +182,8 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   const general = boundaries.attempt(leadership ? 'the cluster warnings' : 'the local warnings', () =>
     warnings(context, leadership),
   );
+  const tracked = leadership ? trackedCheckWarnings(context, leadership.reports) : [];
+  const untracked = trackedCheckLosses(context, tracked, { nodes: base.nodes, resources: shown });
   const report: StatusReport = {
     ...base,
     ageMs: leadership ? 0 : null,
@@ -209,7 +211,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       ...(databases?.warnings ?? []),
       ...(drbd?.warnings ?? []),
       ...(readiness?.warnings ?? []),
-      ...(leadership ? trackedCheckWarnings(context, leadership.reports) : []),
+      ...tracked,
       ...skippedEntryWarnings(context, shown),
       ...(leadership ? degradedAgentWarnings(leadership.reports, shown) : []),
       ...brokenAgentWarnings(failures),
@@ -219,9 +221,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       ...adviceOf(context, leadership),
     ]),
     ...(readiness?.reports.length ? { readiness: readiness.reports } : {}),
-    ...(forecast && databases && drbd
-      ? { forecast: withReplicationLosses(withReplicationLosses(forecast, databases), drbd) }
-      : {}),
+    ...(forecast && databases && drbd ? { forecast: withLosses(forecast, databases, drbd, untracked) } : {}),
   };
   if (!leadership) return report;
   const joined = { ...report, resources: withGuarantees(context, joinBundles(context, report.resources)) };
@@ -412,6 +412,9 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   }
   for (const { problem } of findSharedAddresses(state.configuration.configuration))
     warn('SHARED_ADDRESS', `${problem}.`);
+  const hosts = [...state.members.values()].flatMap(({ name, witness }) => (witness ? [] : name));
+  for (const { id, problem } of findSharedData(state.configuration.configuration, hosts))
+    warn('SHARED_DATA', `${problem}.`, { resources: [id] });
   for (const { problem } of findUnsupported(state.configuration.configuration))
     warn('CONFIGURATION_IGNORED', `The cluster ignores part of its configuration. ${problem}.`);
   for (const { id, fixedTarget, byHost } of context.fenceSetup.devices)

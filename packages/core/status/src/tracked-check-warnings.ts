@@ -1,6 +1,6 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
-import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
-import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import { FAILING_CHECKS_PREFIX, privateAttribute, type Rule } from '@holdfast/model';
+import { type LostService, type StatusReport, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
 
 /** Warns about the failing checks that trackers have published. They fail no resource, but they cost redundancy. */
@@ -20,7 +20,50 @@ export function failingChecks(node: string, attributes: Readonly<Record<string, 
     if (!name.startsWith(prefix)) return [];
     const tracker = name.slice(prefix.length);
     const fact = `A check that ${tracker} tracks is failing on ${node}: ${checks}.`;
-    const advice = 'Until it passes, the node has a lower priority or cannot hold the virtual IP.';
+    const advice = 'Until it passes, other nodes are preferred for the resources that depend on it.';
     return statusWarning('TRACKED_CHECK_FAILING', fact, { nodes: [node], key: `${node} ${tracker}`, advice });
   });
+}
+
+/**
+ * Returns, per node, the resources for which it is the last node that passes their tracked checks. A failover would
+ * take place, but its clients might not be served.
+ */
+export function trackedCheckLosses(
+  { replica }: StatusView,
+  warnings: readonly StatusWarning[],
+  { nodes, resources }: Pick<StatusReport, 'nodes' | 'resources'>,
+): { readonly losses: ReadonlyMap<string, readonly LostService[]> } {
+  const losses = new Map<string, LostService[]>();
+  const failing = warnings.filter(({ code }) => code === 'TRACKED_CHECK_FAILING');
+  const hosts = nodes.filter(({ state, witness, standby }) => state === 'online' && !witness && !standby);
+  for (const [tracker, own] of Map.groupBy(failing, ({ key = '' }) => key.replace(/^\S+ /, ''))) {
+    const [last, ...others] = hosts.filter(({ name }) => own.every((each) => !each.nodes.includes(name)));
+    if (last === undefined || others.length > 0 || hosts.length < 2) continue;
+    const placed = replica.state.configuration.configuration.constraints.flatMap((each) =>
+      each.kind === 'location' && each.rules.some((rule) => reads(rule, tracker))
+        ? [each.resource, ...each.sets.flatMap(({ members }) => members)]
+        : [],
+    );
+    const reason = `a check that ${tracker} tracks is failing on the other nodes`;
+    const lost = resources
+      .filter(
+        (each) =>
+          each.nodes.includes(last.name) && [each.id, ...each.parents].some((id) => placed.includes(id)),
+      )
+      .map(({ id }): LostService => ({ resource: id, lacksReadyNode: true, reason }));
+    losses.set(last.name, [...(losses.get(last.name) ?? []), ...lost]);
+  }
+  return { losses };
+}
+
+function reads({ scoreAttribute, expressions }: Rule, attribute: string): boolean {
+  return (
+    scoreAttribute === attribute ||
+    expressions.some((each) =>
+      each.kind === 'rule'
+        ? reads(each, attribute)
+        : each.kind === 'attribute' && each.attribute === attribute,
+    )
+  );
 }

@@ -216,9 +216,19 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
   return [...unsafe, ...untestedFencingWarnings(context)];
 }
 
+/** Returns true while a node is drained, or has left the cluster or been fenced. */
+function isShortOfNode({ drain, members }: StatusView['replica']['state']): boolean {
+  return (
+    drain.holder !== null ||
+    [...members.values()].some(({ status }) => status === 'left' || status === 'fenced')
+  );
+}
+
 function untestedFencingWarnings({ replica: { consensus, state } }: StatusView): StatusWarning[] {
   const { voters, object } = consensus.members.members;
   if (voters.length !== 2 || object !== undefined || consensus.leader === undefined) return [];
+  // While a node is away, the others run its resources, and a test would cost them.
+  if (isShortOfNode(state)) return [];
   // Two voters cannot continue without fencing, not even after the loss of a node that runs nothing.
   const untimed = voters.filter(({ name }) => state.confirmations.get(name)?.tookMs === undefined);
   return untimed.map(({ name }) =>

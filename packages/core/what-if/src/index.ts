@@ -9,6 +9,7 @@ export { simulateCleanup } from './events/simulate-cleanup.ts';
 export * from './output/index.ts';
 
 export { playGraph } from './playback/play-graph.ts';
+export { withPromotionScores } from './preview/assumed-scores.ts';
 export { containersOf } from './preview/bundle-containers.ts';
 export { computePreview } from './preview/compute-preview.ts';
 export { inactiveAfterLoss } from './preview/inactive-after-loss.ts';

@@ -297,6 +297,10 @@ export interface ResourceReport {
   readonly lacking?: number;
   /** The ticket for which the resource is stopped as intended: it is in standby or deliberately not granted here. */
   readonly awaitsTicket?: string;
+  /** The disabled resource because of which this one is stopped. */
+  readonly awaitsResource?: string;
+  /** Set if the resource has not served yet since it was added or enabled. */
+  readonly isNew?: true;
   /** For a bundle: the reports of its containers and their IP addresses, including those that are stopped. */
   readonly parts?: readonly ResourceReport[];
   /** The ticket for which no instance is promoted, as intended. The unpromoted instances should still run. */

@@ -85,6 +85,8 @@ function triggerFinding(service: UnitProperties, trigger: UnitProperties): Findi
   return { kind: isNeeded ? 'needed-trigger' : 'trigger', unit: trigger.name };
 }
 
-function isEnabled({ UnitFileState }: UnitProperties): boolean {
-  return UnitFileState === 'enabled';
+/** A unit that systemd generates, as from an init script or from fstab, is enabled if a target pulls it in. */
+function isEnabled({ UnitFileState, WantedBy, RequiredBy }: UnitProperties): boolean {
+  if (UnitFileState !== 'generated') return UnitFileState === 'enabled';
+  return [WantedBy, RequiredBy].flatMap(unitsIn).some((name) => name.endsWith('.target'));
 }

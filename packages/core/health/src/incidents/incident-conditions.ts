@@ -88,6 +88,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   NODE_NEVER_JOINED: 'never',
   CONFIGURATION_IGNORED: 'never',
   SHARED_ADDRESS: 'never',
+  SHARED_DATA: 'never',
   UNIT_UNCONTROLLED: 'never',
   START_REFUSED: 'never',
   STOP_FENCING_USED: 'never',
@@ -115,6 +116,7 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
   const blocked = isFencingDue
     ? down.filter(({ id, guarantee }) => !failing.has(id) && guarantee !== 'availability')
     : [];
+  const isDraining = !isFencingDue && warningsOf(status).some(({ code }) => code === 'NODE_DRAINING');
   const blockedIds = new Set(blocked.map(({ id }) => id));
   const failed = new Set(status.failures.map(({ resource }) => reportedId(status.resources, resource)));
   // The resource that has failed, or on which an action runs, explains why those that depend on it are stopped.
@@ -127,7 +129,9 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
       const own = problemsOf(id).filter(
         ({ code }) => code === 'RESOURCE_DOWN' || code === 'RESOURCE_DEGRADED',
       );
-      const wait = blockedIds.has(id) ? 'never' : outageWait(each, own, failing.has(id), context);
+      const wait = blockedIds.has(id)
+        ? 'never'
+        : outageWait(each, own, { isFailing: failing.has(id), isDraining }, context);
       return [
         ...(wait === undefined ? [] : [outageCondition(each, own[0] ?? problemsOf(id)[0], wait, context)]),
         ...degradedConditions(each, failed.has(id) || each.report.overlapping ? own[0] : undefined, context),
@@ -193,9 +197,9 @@ function failingResources({ resources, failures }: StatusReport): Set<string> {
 
 /** Returns the wait of a resource's outage, or undefined if the resource is known to serve. */
 function outageWait(
-  { report: { id, maintenance }, service }: ResourceHealth,
+  { report: { id, maintenance, awaitsResource, isNew }, service }: ResourceHealth,
   problems: readonly Problem[],
-  isFailing: boolean,
+  { isFailing, isDraining }: { readonly isFailing: boolean; readonly isDraining: boolean },
   { unstable, followsQuorumLoss }: ConditionContext,
 ): Wait | undefined {
   // A resource in maintenance mode is not monitored, so nothing shows that it has recovered.
@@ -203,10 +207,11 @@ function outageWait(
   if (unstable.has(id)) return 'none';
   if (service === 'up') return undefined;
   // A warning reports suspended I/O, and a cluster that is kept stopped.
-  if (problems.length === 0) return 'never';
+  if (problems.length === 0 || awaitsResource !== undefined) return 'never';
   if (isFailing) return 'outage';
-  // The resource is on its way up, as in a planned move.
-  if (problems.every(({ level }) => level !== 'critical')) return 'warning';
+  // The resource is on its way up, as in a planned move or while a new database chooses its primary.
+  if (isNew || (isDraining && !followsQuorumLoss) || problems.every(({ level }) => level !== 'critical'))
+    return 'warning';
   // A new leader waits for the absent nodes before it starts anything, and the open incident covers that time.
   return followsQuorumLoss ? 'recovery' : 'outage';
 }

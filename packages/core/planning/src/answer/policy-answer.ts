@@ -1,5 +1,6 @@
 import { type ActionGraph, HoldfastError, type StopFencing } from '@holdfast/model';
 import {
+  awaitedResources,
   awaitedTickets,
   type Decision,
   delayedStarts,
@@ -29,6 +30,8 @@ export interface PolicyAnswer {
   >;
   /** Primitives that depend on a ticket which is revoked or in standby. Default: none. */
   readonly awaitedTickets?: Readonly<Record<string, TicketNeed>>;
+  /** Primitives that depend on a disabled one, each with its id. Default: none. */
+  readonly awaitedResources?: Readonly<Record<string, string>>;
   /** Instances of globally-unique clones. Default: none. */
   readonly uniqueInstances?: readonly string[];
   /** Moves and restarts that are postponed until nodes have been fenced, by resource. Default: none. */
@@ -107,6 +110,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     reasons,
     unplaced,
     awaitedTickets: awaitedTickets(result),
+    awaitedResources: awaitedResources(result),
     uniqueInstances: uniqueInstances(result),
     postponed: postponed(result),
     kept: keptInPlace(result),

@@ -17,6 +17,30 @@ export function awaitedTickets({ state }: PolicyResult): Record<string, TicketNe
     [...state.tickets.values()].filter((each) => !each.granted || each.standby).map(({ id }) => id),
   );
   if (missing.size === 0) return {};
+  return withDependents(state, (resource) => ticketsOf(resource).filter(({ id }) => missing.has(id)));
+}
+
+/** Returns the primitives that cannot run because they depend on a disabled one, each with the id of that. */
+export function awaitedResources({ state, instances }: PolicyResult): Record<string, string> {
+  const disabled = new Set(
+    instances.flatMap((each) => (each.disabled && !each.removed ? each.resource : [])),
+  );
+  if (disabled.size === 0) return {};
+  const found = withDependents(state, ({ configured: { id } }) =>
+    disabled.has(id) ? [{ id, promotedOnly: false }] : [],
+  );
+  return Object.fromEntries(
+    Object.entries(found).flatMap(([id, need]) =>
+      disabled.has(id) || need.promotedOnly ? [] : [[id, need.id]],
+    ),
+  );
+}
+
+/** Passes the unmet needs of primitives on to those that depend on them. */
+function withDependents(
+  state: PolicyResult['state'],
+  needsOf: (primitive: ResourceInstance) => readonly TicketNeed[],
+): Record<string, TicketNeed> {
   const awaited = new Map<string, TicketNeed>();
   const mark = (resource: ResourceInstance, need: TicketNeed): void => {
     for (const { configured } of leavesOf(resource)) {
@@ -33,8 +57,7 @@ export function awaitedTickets({ state }: PolicyResult): Record<string, TicketNe
       .find(Boolean);
   let isGrowing = false;
   for (const resource of state.allResources)
-    if (resource.isPrimitive)
-      for (const need of ticketsOf(resource)) if (missing.has(need.id)) mark(resource, need);
+    if (resource.isPrimitive) for (const need of needsOf(resource)) mark(resource, need);
   const orderings = state.actions.flatMap(mandatoryOrderings);
   while (isGrowing) {
     isGrowing = false;

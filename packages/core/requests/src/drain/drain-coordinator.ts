@@ -264,7 +264,7 @@ export class DrainCoordinator {
       return 'a new leader is reading the state of the cluster';
     this.#replanForStandby();
     const view = this.#view(node);
-    return phase === 'moving' ? obstacleToStart(node, view) : obstacleToComplete(drain, view);
+    return phase === 'moving' ? obstacleToStart(drain, view) : obstacleToComplete(drain, view);
   }
 
   #strandedBy(drain: Drain): string | undefined {

@@ -1,4 +1,5 @@
 import { CrmCluster, FENCING, forecastLoss, NODES, service } from '@holdfast/in-memory-cluster';
+import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
 import type { DrainAnswer, DrainRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 
@@ -53,4 +54,17 @@ test('the node of a promoted instance is drained only after another instance is 
   expect(promoted()).toEqual(['n2']);
   expect(repeat(cluster, 'n3', 'exited', 'completed')).toBe('completed');
   expect(cluster.resource('db')?.nodes).toHaveLength(3);
+});
+
+test('a drain waits while its node is the last one that passes a tracked check', () => {
+  const cluster = clusterOf(`${WEB}\nlocation web-uplink web rule inf: uplink eq 0`);
+  const setFailing = (node: string, value: string | null) => {
+    const name = privateAttribute(`${FAILING_CHECKS_PREFIX}uplink`);
+    cluster.request(node, { kind: 'attribute', node, name, value, lifetime: 'reboot', origin: 'test' });
+    cluster.run(2000);
+  };
+  for (const node of ['n1', 'n2']) setFailing(node, 'interface eth1');
+  expect(repeat(cluster, 'n3', 'acquire', 'running')).toBe('waiting');
+  setFailing('n1', null);
+  expect(repeat(cluster, 'n3', 'acquire', 'running')).toBe('running');
 });

@@ -1,4 +1,4 @@
-import { assessResource, isService } from '@holdfast/health';
+import { assessResource, degradedInstances, isService } from '@holdfast/health';
 import {
   isStoppedOnPurpose,
   type LostService,
@@ -48,6 +48,7 @@ export function obstacleToBegin(
     absenceObstacle(node, view) ??
     pinnedResource(node, view) ??
     heldGuest(node, view) ??
+    degradedSuccessor(node, view) ??
     serviceObstacle(node, view) ??
     replicationObstacle(node, view) ??
     transitionObstacle(view);
@@ -62,11 +63,16 @@ export function obstacleToBegin(
 }
 
 /** Returns why the command may not start yet. Replication is not checked, as the node's own replicas have stopped. */
-export function obstacleToStart(node: string, view: DrainView): string | undefined {
+export function obstacleToStart(
+  drain: Pick<Drain, 'node' | 'resources'>,
+  view: DrainView,
+): string | undefined {
+  const { node } = drain;
   const remaining = view.status.resources.find(({ nodes }) => nodes.includes(node));
   return (
     absenceObstacle(node, view) ??
     (remaining && `${remaining.id} is still active on ${node}`) ??
+    degradedAmong(drain, view) ??
     serviceObstacle(node, view) ??
     transitionObstacle(view)
   );
@@ -86,6 +92,7 @@ export function obstacleToComplete(drain: Drain, view: DrainView): string | unde
   );
   return (
     (missing && `${missing.id} is not running on ${node}`) ??
+    degradedAmong(drain, view) ??
     serviceObstacle(node, view) ??
     replicationObstacle(node, view) ??
     transitionObstacle(view)
@@ -127,6 +134,18 @@ function pinnedResource(node: string, { status }: DrainView): string | undefined
       (maintenance || (copies ? copies.some((each) => each.node === node && each.unmanaged) : !managed)),
   );
   return pinned && `${pinned.id} cannot move: it is unmanaged or in maintenance mode`;
+}
+
+/** What is degraded here may fail to move. An instance of a clone only stops, so that a drain can repair it. */
+function degradedSuccessor(node: string, { status }: DrainView): string | undefined {
+  return degradedInstances(status).find(
+    ({ resource: { nodes }, node: at }) => nodes.includes(node) && (nodes.length === 1 || at !== node),
+  )?.problem;
+}
+
+function degradedAmong({ resources }: Pick<Drain, 'resources'>, { status }: DrainView): string | undefined {
+  return degradedInstances(status).find(({ resource }) => resources.some(([id]) => id === resource.id))
+    ?.problem;
 }
 
 function serviceObstacle(node: string, { status }: DrainView): string | undefined {

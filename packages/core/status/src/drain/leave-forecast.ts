@@ -1,9 +1,10 @@
-import type { LostService, StatusReport } from '@holdfast/protocol';
-import { databaseHealth, withReplicationLosses } from '../database-health.ts';
+import { type LostService, type StatusReport, warningsOf } from '@holdfast/protocol';
+import { databaseHealth, withLosses } from '../database-health.ts';
 import { drbdHealth } from '../drbd-health.ts';
 import type { LeaderView } from '../leader-view.ts';
 import { type ForecastSources, LossForecaster } from '../loss-forecaster.ts';
 import type { StatusView } from '../status-view.ts';
+import { trackedCheckLosses } from '../tracked-check-warnings.ts';
 
 /** The simulations continue for this long after a client last needed them. Milliseconds. */
 const WANTED_MS = 5000;
@@ -37,15 +38,20 @@ export class LeaveForecast {
   }
 
   /** Returns the resources that would stop without a node, or undefined until that is known. */
-  stopsWithout(node: string, { forecast, resources }: StatusReport): readonly LostService[] | undefined {
+  stopsWithout(node: string, status: StatusReport): readonly LostService[] | undefined {
+    const { forecast, resources } = status;
     const failure = forecast?.find(({ member }) => member === node);
     if (failure === undefined) return undefined;
     if (failure.quorum && failure.proof) return failure.stops;
     this.#wantedUntilMs = this.#context.nowMs + WANTED_MS;
     const { reports } = this.#leader;
     const placed = this.#forecaster.latest()?.filter(({ member }) => member === node) ?? [];
-    const withDatabases = withReplicationLosses(placed, databaseHealth(this.#context, reports, resources));
-    return withReplicationLosses(withDatabases, drbdHealth(this.#context, reports, resources))[0]?.stops;
+    return withLosses(
+      placed,
+      databaseHealth(this.#context, reports, resources),
+      drbdHealth(this.#context, reports, resources),
+      trackedCheckLosses(this.#context, warningsOf(status), status),
+    )[0]?.stops;
   }
 
   /** Needs no timer, because a waiting client keeps sending requests. The forecast of the status goes first. */

@@ -15,6 +15,7 @@ import {
   type PolicyResult,
 } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
+import { withPromotionScores } from './assumed-scores.ts';
 import type { PreviewStep, TransitionPreview } from './preview.ts';
 import { type Activity, type Settled, settle } from './settle.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
@@ -43,12 +44,39 @@ export function computePreview(now: ClusterInformation, after: ClusterInformatio
   const baseline = settle(now, nowSeconds);
   const then = settle(after, nowSeconds);
   const steps = [...fencings(baseline, then)];
+  const followers = startsAfterPromotion(baseline, then, nowSeconds);
   const removed = removedPrimitives(after.configuration.resources);
   const whyNot: WhyNot = (subject, active) =>
     removed.has(subject) ? { reason: REMOVED } : whyInactive(subject, then.last, active);
   for (const name of new Set([...baseline.active.keys(), ...then.active.keys()]))
-    steps.push(...stepsOf(name, baseline, then, whyNot));
+    steps.push(...(followers.get(name) ?? stepsOf(name, baseline, then, whyNot)));
   return { steps: steps.sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind)) };
+}
+
+/**
+ * Returns the steps of the resources that start once a resource that has just started is promoted. Its agent chooses
+ * the node only then, so the steps name none.
+ */
+function startsAfterPromotion(
+  baseline: Settled,
+  then: Settled,
+  nowSeconds: number,
+): Map<string, PreviewStep[]> {
+  const isIdle = ({ active }: Settled, name: string) => !active.get(name)?.nodes.length;
+  const started = [...then.active].flatMap(([name, { promotable, nodes, promoted }]) =>
+    promotable && nodes.length > 0 && promoted.length === 0 && isIdle(baseline, name) ? name : [],
+  );
+  if (started.length === 0) return new Map();
+  const later = settle(
+    withPromotionScores(then, (name) => started.includes(name)),
+    nowSeconds,
+  );
+  const reason = `after the promotion of ${started.join(' and ')}`;
+  return new Map(
+    [...later.active.keys()]
+      .filter((name) => isIdle(baseline, name) && isIdle(then, name) && !isIdle(later, name))
+      .map((subject) => [subject, [{ kind: 'start', subject, reason, hurts: false }]]),
+  );
 }
 
 function fencings(baseline: Settled, then: Settled): PreviewStep[] {

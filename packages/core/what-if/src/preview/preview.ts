@@ -53,7 +53,7 @@ function sentence({ kind, subject, from, to, reason }: PreviewStep): string {
         ? `${subject} is promoted on ${to}`
         : `${subject} is promoted on ${to} instead of ${from}`;
     case 'start':
-      return `${subject} starts on ${to}`;
+      return `${subject} starts ${to === undefined ? reason : `on ${to}`}`;
     case 'no-place':
       return `${subject} does not start on any node${why}`;
   }

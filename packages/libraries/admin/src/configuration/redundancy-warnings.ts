@@ -1,4 +1,5 @@
 import { type ControlClient, lossOf } from '@holdfast/client';
+import { degradedInstances } from '@holdfast/health';
 import type { Configuration, ConfigurationChange, Resource } from '@holdfast/model';
 import { standbyRisks } from '../database/standby-risks.ts';
 import type { Preview } from './change-preview.ts';
@@ -17,19 +18,25 @@ export async function redundancyWarnings(
   preview: () => Promise<Preview | undefined>,
 ): Promise<string[]> {
   const startMs = performance.now();
-  const { forecast = [], resources, readiness = [] } = await client.status();
+  const status = await client.status();
+  const { forecast = [], resources, readiness = [] } = status;
   const survivable = forecast.filter(({ quorum }) => quorum);
   // Standby stops a replica even though the node keeps its vote, so replicated data is checked in any case.
   const hasReplicas = resources.some(({ agent }) => REPLICATING_AGENTS.test(agent));
   const unready = readiness.filter(({ state }) => state === 'unready');
-  const isNeeded = survivable.length > 0 || hasReplicas || unready.length > 0;
+  const degraded = degradedInstances(status);
+  const hasFindings = unready.length + degraded.length > 0;
+  const isNeeded = survivable.length > 0 || hasReplicas || hasFindings;
   const { now, after } = (isNeeded ? await preview() : undefined) ?? {};
   if (now === undefined || after === undefined) return [];
   const online = new Set(after.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name));
   const { computePreview, nodeLossForecast: lossesIn } = await import('@holdfast/what-if');
   const losses = lossesIn(after);
   const found = [...standbyRisks(now, after, Date.now()), ...drbdStandbyRisks(resources, { now, after })];
-  for (const { kind, subject, to = '' } of unready.length > 0 ? computePreview(now, after).steps : []) {
+  for (const { kind, subject, to = '' } of hasFindings ? computePreview(now, after).steps : []) {
+    const problem = degraded.find(({ resource }) => resource.id === subject)?.problem;
+    if (problem && kind === 'move')
+      found.push(`clients may not follow the move to ${to}, because ${problem}`);
     const finding = unready.find(({ resource, nodes }) => resource === subject && nodes.includes(to));
     if (finding && ['move', 'migrate', 'start'].includes(kind))
       found.push(`${subject} will be started on ${to}, which is not ready for it: ${finding.reason}`);

@@ -5,6 +5,7 @@ import {
   noLeaderError,
   type StatusReport,
 } from '@holdfast/client';
+import { degradedInstances } from '@holdfast/health';
 import {
   type ClusterInformation,
   type CopyReport,
@@ -76,6 +77,24 @@ export class DatabaseState {
     const unmanaged = resources.flatMap(instancesOf).find((each) => each.unmanaged || each.blocked);
     if (unmanaged) return `the instance on ${unmanaged.node} is in maintenance mode or blocked`;
     return this.primary === undefined ? 'the database has no primary' : undefined;
+  }
+
+  /** The reason why the clients might not follow a new primary; undefined if the resources beside it are well. */
+  get dependentProblem(): string | undefined {
+    const own = reportsOf(this.status, this.id).flatMap(({ id, parents }) => [id, ...parents]);
+    const names = new Set(
+      this.information.configuration.constraints.flatMap((each) =>
+        each.kind === 'colocation' && own.includes(each.withResource ?? '') ? (each.resource ?? []) : [],
+      ),
+    );
+    const dependents = this.status.resources.filter(
+      ({ id, parents, nodes }) =>
+        nodes.join() === this.record?.primary && [id, ...parents].some((each) => names.has(each)),
+    );
+    const pinned = dependents.find(({ managed, maintenance }) => !managed || maintenance);
+    if (pinned) return `${pinned.id} would not follow the primary: it is unmanaged or in maintenance mode`;
+    const degraded = degradedInstances(this.status).find(({ resource }) => dependents.includes(resource));
+    return degraded && `${degraded.problem}; repair ${degraded.resource.id}, or stop it`;
   }
 
   /** Returns why a node has no healthy, caught-up replica of the primary, or undefined if it has one. */

@@ -86,5 +86,5 @@ export async function runRollingRestart(
 }
 
 function firstProblem(state: DatabaseState): string | undefined {
-  return state.replicas.map((node) => state.replicaProblem(node)).find(Boolean);
+  return state.replicas.map((node) => state.replicaProblem(node)).find(Boolean) ?? state.dependentProblem;
 }

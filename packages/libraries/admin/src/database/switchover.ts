@@ -4,7 +4,9 @@ import {
   checkpointRequestName,
   HoldfastError,
   obstacleText,
+  parseDurationMs,
   privateAttribute,
+  ResolvedResources,
   rehearse,
 } from '@holdfast/model';
 import type { Check, DatabaseProcedure } from './database-procedure.ts';
@@ -64,7 +66,9 @@ export async function requireSwitchover(
   const plans: Switchover[] = [];
   const state = await wait(async (now) => {
     const plan =
-      now.obstacle ?? (await planSwitchover(procedure, now, to === undefined ? now.replicas : [to]));
+      now.obstacle ??
+      now.dependentProblem ??
+      (await planSwitchover(procedure, now, to === undefined ? now.replicas : [to]));
     if (typeof plan === 'string') return plan;
     plans.push(plan);
     return undefined;
@@ -147,15 +151,45 @@ export async function switchOver(
     missing: (now) =>
       unpromoted(now) ??
       dependents.map((id) => pending(pendingAction(now.information, id))).find(Boolean) ??
-      stoppedDependent(now, dependents),
+      stoppedDependent(now, dependents) ??
+      unmonitoredDependent(now, dependents, to),
   });
   procedure.log(`${to} is the primary of ${procedure.id}`);
+  if (after.dependentProblem !== undefined) throw procedure.failure(operation, after.dependentProblem);
   return after;
 }
 
 function stoppedDependent({ status }: DatabaseState, dependents: readonly string[]): string | undefined {
   const stopped = status.resources.find(({ id, nodes }) => dependents.includes(id) && nodes.length === 0);
   return stopped && `${stopped.id} is not running${stopped.reason === null ? '' : `: ${stopped.reason}`}`;
+}
+
+/** Only the first monitor after a start shows whether a dependent is degraded. */
+function unmonitoredDependent(
+  { information }: DatabaseState,
+  dependents: readonly string[],
+  node: string,
+): string | undefined {
+  const resolved = ResolvedResources.of(information.configuration);
+  const histories = information.status.nodes.find(({ name }) => name === node)?.resources ?? [];
+  const isAwaited = (id: string) => {
+    const resource = resolved.get(id);
+    const isMonitored =
+      resource?.kind === 'primitive' &&
+      resource.operations.some(
+        ({ name, attributes: { interval = '0', role, enabled } }) =>
+          name === 'monitor' && !role && !enabled && parseDurationMs(interval) !== 0,
+      );
+    const operations = histories.find((each) => each.id === id)?.operations ?? [];
+    const start = operations.findLast(({ operation }) => operation === 'start');
+    return (
+      isMonitored &&
+      start &&
+      !operations.some(({ intervalMs, callId }) => intervalMs > 0 && callId > start.callId)
+    );
+  };
+  const awaited = dependents.find(isAwaited);
+  return awaited && `${awaited} has not been monitored on ${node} yet`;
 }
 
 async function predict(

@@ -5,7 +5,13 @@ import {
   type Primitive,
   primitivesOf,
 } from '@holdfast/model';
-import { type Activity, containersOf, type InjectedEvents, injectEvents, settle } from '@holdfast/what-if';
+import {
+  containersOf,
+  type InjectedEvents,
+  injectEvents,
+  settle,
+  withPromotionScores,
+} from '@holdfast/what-if';
 import { INITIAL_RESOURCE_DEFAULTS } from '../configuration/initial-defaults.ts';
 
 /** The forecast resource placement after an event. */
@@ -89,25 +95,7 @@ export function newCluster(configuration: Configuration, machines: readonly stri
 function after(now: ClusterInformation, events: InjectedEvents): ClusterInformation {
   const started = settle(injectEvents(now, events, NOW).information, NOW);
   // Agents set promotion scores only after their instances start, so a second round is needed.
-  return settle(withPromotionScores(started.information, started.active), NOW).information;
-}
-
-function withPromotionScores(
-  now: ClusterInformation,
-  active: ReadonlyMap<string, Activity>,
-): ClusterInformation {
-  const nodes = now.status.nodes.map((node) => {
-    const instances = [...active].filter(([, each]) => each.promotable && each.nodes.includes(node.name));
-    const names = instances.map(([name]) => `master-${name}`);
-    const scores = names.map((name) => ({ id: `${node.name}-${name}`, name, value: '10' }));
-    // Other transient attributes, such as fail counts, must be preserved.
-    const others = node.transientAttributes.flatMap(({ pairs }) =>
-      pairs.filter(({ name }) => name?.startsWith('master-') !== true),
-    );
-    const block = { id: `status-${node.name}`, rules: [], pairs: [...others, ...scores] };
-    return { ...node, transientAttributes: [block] };
-  });
-  return { ...now, status: { ...now.status, nodes } };
+  return settle(withPromotionScores(started), NOW).information;
 }
 
 function placementIn(now: ClusterInformation, event: string, machines: readonly string[]): PlacementForecast {

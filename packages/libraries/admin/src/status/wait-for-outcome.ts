@@ -6,7 +6,7 @@ import {
   type StatusReport,
   warningsOf,
 } from '@holdfast/client';
-import { assessResource } from '@holdfast/health';
+import { assessResource, degradedInstances } from '@holdfast/health';
 import { HoldfastError, resourceIdOf } from '@holdfast/model';
 import { explainState, isStopped } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
@@ -34,6 +34,8 @@ export interface Accepted extends Goal {
 
 /** A request without a log index shows in the status only after a moment, so a result must last. Milliseconds. */
 const CONFIRM_MS = 1000;
+/** A degraded instance may recover by its next monitor. Milliseconds. */
+const DEGRADED_MS = 15_000;
 const OPERATION = 'waiting for the result';
 
 /** Waits until the cluster has carried out a request. @throws HoldfastError WAIT_FAILED, TIMEOUT */
@@ -59,6 +61,8 @@ function whyOpen(status: StatusReport, request: Accepted): string | undefined {
   if (!status.quorate || isUnheard(status)) return 'no current status is available from a leader';
   const [open] = openResources(status, request);
   if (open) return explainState(status, open.id);
+  const degraded = degradedArrival(status, request);
+  if (degraded !== undefined) return degraded;
   const awaitsFencing = status.fencing.configured || !status.fencing.unneeded;
   const node = status.nodes.find(({ name, state, standby, witness }) =>
     request.online?.includes(name)
@@ -79,7 +83,17 @@ function obstacleOf(status: StatusReport, request: Accepted): Obstacle | undefin
   // The node may be back by the time that the other actions have finished.
   if (lost !== undefined && status.transition?.state !== 'running')
     return { problem: lost, patienceMs: CERTAIN_MS };
+  const degraded = status.transition?.state === 'idle' ? degradedArrival(status, request) : undefined;
+  if (degraded !== undefined) return { problem: degraded, patienceMs: DEGRADED_MS };
   return obstacleTo(status, openResources(status, request), request.online);
+}
+
+/** Describes an instance that has been started since the request, and may not be serving its clients. */
+function degradedArrival(status: StatusReport, { before }: Accepted): string | undefined {
+  return degradedInstances(status).find(
+    ({ resource, node }) =>
+      !before.resources.some(({ id, nodes }) => id === resource.id && nodes.includes(node)),
+  )?.problem;
 }
 
 /** Returns the resources for which the request has not had its effect. */
