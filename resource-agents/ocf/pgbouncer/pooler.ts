@@ -13,6 +13,10 @@ const COMMAND_MS = 3000;
 /** Time in which a pooler notices that a server has closed its connection. */
 const CLOSE_MS = 300;
 const SEPARATOR = '\x1f';
+/** The line that psql prints between two tables. */
+const NEXT_TABLE = '--';
+const SEVERAL_PROCESSES =
+  'so_reuseport is on, so a command reaches only one of its processes; give each process a port of its own';
 
 /** Returns the configured poolers. @throws NotConfiguredError */
 export function poolersOf(context: Context): Pooler[] {
@@ -40,6 +44,8 @@ export class Pooler {
 
   /** Holds new transactions back, and waits for the open ones. The pause stays in effect after a timeout. */
   async pause(timeoutMs: number): Promise<void> {
+    // The command that ends the pause would probably reach another process.
+    if (hasSeveralProcesses((await this.#show('CONFIG'))[0])) throw new AgentError(SEVERAL_PROCESSES);
     const results = await Promise.allSettled(
       this.#databases.map((name) => this.#run([`PAUSE ${quoted(name)}`], timeoutMs)),
     );
@@ -56,16 +62,20 @@ export class Pooler {
 
   /** Makes the pooler send its clients to this node. It ends a pause even if it cannot repoint the pooler. */
   async follow(): Promise<void> {
-    const entries = await this.#entries();
+    const [databases = [], settings] = await this.#show('DATABASES', 'CONFIG');
+    const entries = this.#own(databases);
     const paused = pausedAmong(entries);
     try {
-      await this.#repoint(entries);
-      await this.#dropLostServers(entries, paused);
+      // A monitor would disconnect the clients over and over if the pooler led to another server by mistake.
+      if ((await this.#repoint(entries)) || this.#context.operation === 'start')
+        await this.#dropLostServers(entries, paused);
     } finally {
       await this.resume(paused);
     }
     const missing = this.#databases.find((name) => !entries.some((each) => each.name === name));
     if (missing !== undefined) throw new AgentError(`it has no database ${missing}`);
+    if (hasSeveralProcesses(settings)) throw new AgentError(SEVERAL_PROCESSES);
+    await this.#requireThisServer(entries);
   }
 
   /** Like `follow`, after a promotion. Clients are waiting, so it acts in one session before it checks anything. */
@@ -85,36 +95,50 @@ export class Pooler {
     return this.#file ? [`SET conffile = '${this.#file.replaceAll("'", "''")}'`, 'RELOAD'] : [];
   }
 
-  async #repoint(entries: readonly Row[]): Promise<void> {
+  /** Returns true if the pooler led to another node until now. */
+  async #repoint(entries: readonly Row[]): Promise<boolean> {
     const [file, nodeName = ''] = [this.#file, this.#context.nodeName];
-    if (!file || (await leadHere(entries, nodeName))) return;
+    if (!file || (await leadHere(entries, nodeName))) return false;
     await this.#run(this.#reloading);
     // PgBouncer 1.18 confirms the reload of a file that it cannot read.
     if (!(await leadHere(await this.#entries(), nodeName)))
       throw new AgentError(
         `${file} is missing there, is invalid, or names a host that ${nodeName} cannot resolve to itself`,
       );
+    return true;
+  }
+
+  /** A name may mean this node only where the pooler runs, so its connections decide. */
+  async #requireThisServer(entries: readonly Row[]): Promise<void> {
+    if (this.#file || (await leadHere(entries, this.#context.nodeName ?? ''))) return;
+    const [{ addr } = {}] = await this.#lostServers();
+    if (addr !== undefined)
+      throw new AgentError(
+        `it is connected to ${addr}, which is not the primary; point it at the virtual IP`,
+      );
+  }
+
+  /** Returns the pooler's connections that no process on this node serves. */
+  async #lostServers(): Promise<Row[]> {
+    const [servers = []] = await this.#show('SERVERS');
+    return servers.filter(
+      ({ database = '', remote_pid }) =>
+        this.#databases.includes(database) && !findProcess(Number(remote_pid)),
+    );
   }
 
   /**
-   * A lost host closes no connection, so its transactions would hang and fill the pool. Only KILL ends them, together
+   * A lost host closes no connection, and with session pooling a client keeps that of a replica. Only KILL ends them,
    * with all other clients of their database. It also pauses that database, which is then added to `paused`.
    */
   async #dropLostServers(entries: readonly Row[], paused: string[]): Promise<void> {
-    // A monitor would disconnect the clients over and over if the pooler led to another server by mistake.
-    if (this.#context.operation !== 'start' || entries.every((each) => each.current_connections === '0'))
-      return;
-    const lostServers = async () =>
-      (await this.#show('SERVERS')).filter(
-        ({ database = '', remote_pid }) =>
-          this.#databases.includes(database) && !findProcess(Number(remote_pid)),
-      );
-    const before = await lostServers();
+    if (entries.every((each) => each.current_connections === '0')) return;
+    const before = await this.#lostServers();
     if (before.length === 0) return;
     await this.#run(entries.map(({ name = '' }) => `RECONNECT ${quoted(name)}`));
     await sleep(CLOSE_MS);
     const isOld = (server: Row) => before.some(({ local_port }) => local_port === server.local_port);
-    const names = new Set((await lostServers()).filter(isOld).map(({ database = '' }) => database));
+    const names = new Set((await this.#lostServers()).filter(isOld).map(({ database = '' }) => database));
     for (const name of names) {
       if (!paused.includes(name)) paused.push(name);
       await this.#run([`KILL ${quoted(name)}`]);
@@ -122,15 +146,26 @@ export class Pooler {
   }
 
   async #entries(): Promise<Row[]> {
-    return (await this.#show('DATABASES')).filter(({ name = '' }) => this.#databases.includes(name));
+    return this.#own((await this.#show('DATABASES'))[0] ?? []);
   }
 
-  async #show(what: string): Promise<Row[]> {
-    const [head = [], ...rows] = (await this.#run([`SHOW ${what}`]))
-      .split('\n')
-      .filter(Boolean)
-      .map((line) => line.split(SEPARATOR));
-    return rows.map((row) => Object.fromEntries(head.map((name, at) => [name, row[at]])));
+  #own(databases: readonly Row[]): Row[] {
+    return databases.filter(({ name = '' }) => this.#databases.includes(name));
+  }
+
+  /** Returns the rows of each table. */
+  async #show(...tables: readonly string[]): Promise<Row[][]> {
+    const output = await this.#run(tables.flatMap((each) => [`\\echo ${NEXT_TABLE}`, `SHOW ${each}`]));
+    return output
+      .split(new RegExp(`^${NEXT_TABLE}\n`, 'm'))
+      .slice(1)
+      .map((table) => {
+        const [head = [], ...rows] = table
+          .split('\n')
+          .filter(Boolean)
+          .map((line) => line.split(SEPARATOR));
+        return rows.map((row) => Object.fromEntries(head.map((name, at) => [name, row[at]])));
+      });
   }
 
   async #run(commands: readonly string[], limitMs = COMMAND_MS): Promise<string> {
@@ -149,9 +184,13 @@ export class Pooler {
     if (result.code === 0) return result.stdout;
     if (result.code === 127) throw new NotInstalledError('psql is not installed');
     throw new AgentError(
-      lastLine(result) || `${commands[0]} did not finish within ${Math.round(timeoutMs)} ms`,
+      lastLine(result) || `${commands.at(-1)} did not finish within ${Math.round(timeoutMs)} ms`,
     );
   }
+}
+
+function hasSeveralProcesses(settings: readonly Row[] = []): boolean {
+  return settings.some(({ key, value }) => key === 'so_reuseport' && value !== '0');
 }
 
 function pausedAmong(entries: readonly Row[]): string[] {

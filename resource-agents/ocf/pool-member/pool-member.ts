@@ -1,14 +1,18 @@
 import { isIP } from 'node:net';
 import {
   type AgentContext,
+  AgentError,
   ArgumentError,
   defineAgent,
+  EXIT_CODE,
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
 import { formatEndpoint, type PoolServer } from '@holdfast/model';
-import { awaitClients } from '../../shared/draining/await-clients.ts';
-import { isInNetwork, type NetworkInterface } from '../../shared/network/network.ts';
+import { awaitClients, RESERVE_MS } from '../../shared/draining/await-clients.ts';
+import { isPortOpen } from '../../shared/draining/port-sockets.ts';
+import { listAddresses } from '../../shared/network/list-addresses.ts';
+import { isInNetwork } from '../../shared/network/network.ts';
 import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 
 const PARAMETERS = {
@@ -79,11 +83,16 @@ export const poolMember = defineAgent({
   },
 
   async monitor(context) {
-    return (await ownServer(context)) ? 'running' : 'stopped';
+    const own = await ownServer(context);
+    const problem = own && context.intervalMs > 0 && (await whyUnused(context, own));
+    if (problem) throw new AgentError(problem, EXIT_CODE.degraded);
+    return own ? 'running' : 'stopped';
   },
 
   async start(context) {
-    await join(context);
+    const own = await join(context);
+    // A server that takes longer is no failure: the pool gives it no clients, and the monitors report that.
+    await context.waitUntil(async () => !(await whyUnused(context, own)), context.remainingMs - RESERVE_MS);
   },
 
   async reload(context) {
@@ -108,10 +117,24 @@ export const poolMember = defineAgent({
   },
 });
 
-async function join(context: Context): Promise<void> {
+async function join(context: Context): Promise<PoolServer> {
   const { port, weight } = context.parameters;
   const address = await ownAddress(context);
-  await registryOf(context).join({ name: context.nodeName ?? address, address, port, weight });
+  const server = { name: context.nodeName ?? address, address, port, weight };
+  await registryOf(context).join(server);
+  return server;
+}
+
+/** Returns why the server gets no clients, according to the load balancers' checks. Without any, its port decides. */
+async function whyUnused(context: Context, own: PoolServer): Promise<string | undefined> {
+  const { port } = context.parameters;
+  const states = await registryOf(context).states();
+  if (states.length === 0) return (await isPortOpen(port)) ? undefined : `nothing listens on port ${port}`;
+  const listed = states.flatMap(({ servers }) =>
+    servers.filter(({ place }) => place === formatEndpoint(own)),
+  );
+  if (listed.some(({ state }) => state !== 'down')) return undefined;
+  return `the pool does not use this server: ${listed[0]?.problem ?? 'it has not been checked yet'}`;
 }
 
 async function ownServer(context: Context): Promise<PoolServer | undefined> {
@@ -134,15 +157,11 @@ function networkOf(text: string): { readonly local: string; readonly prefixlen: 
 /** Returns this node's static address in the network: the first one, since virtual IPs are listed after it. */
 async function ownAddress(context: Context): Promise<string> {
   const { network } = context.parameters;
-  const all = JSON.parse(
-    await context.runChecked('ip', ['-json', 'address', 'show']),
-  ) as Partial<NetworkInterface>[];
+  const all = await listAddresses(context);
   const addresses = (nic?: string) =>
     all
-      .filter(
-        ({ ifname }) => ifname !== undefined && ifname !== 'lo' && (nic === undefined || ifname === nic),
-      )
-      .flatMap(({ addr_info = [] }) => addr_info.map(({ local }) => local));
+      .filter(({ ifname }) => ifname !== 'lo' && (nic === undefined || ifname === nic))
+      .flatMap(({ addr_info }) => addr_info.map(({ local }) => local));
   if (network !== undefined) {
     const found = addresses().find((each) => isInNetwork(each, networkOf(network)!));
     if (found !== undefined) return found;

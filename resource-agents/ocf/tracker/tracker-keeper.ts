@@ -27,6 +27,7 @@ let health = read();
 let state: State | undefined;
 /** When this node last became a better candidate, which starts the preemption delay. */
 let improvedAtMs = performance.now();
+let isDampened = false;
 let published: { readonly score: string; readonly failing: string; readonly atMs: number } | undefined;
 
 /** Enters a state and queues its scripts. The score does not wait for them, so a slow one delays no failover. */
@@ -57,7 +58,7 @@ function score(): string {
 }
 
 async function publish(): Promise<void> {
-  const { attribute } = settings;
+  const { attribute, dampenMs } = settings;
   const value = score();
   const failing = health.failing.join(', ');
   const isFresh = published !== undefined && performance.now() - published.atMs < REFRESH_MS;
@@ -65,7 +66,10 @@ async function publish(): Promise<void> {
   if (attribute !== undefined) {
     const change = failing === '' ? '--delete' : `--update=${failing}`;
     try {
-      await updateAttribute([attribute, `--update=${value}`]);
+      const delay =
+        dampenMs > 0 || isDampened ? [`--update-both=${value}`, `--delay=${dampenMs}ms`] : undefined;
+      await updateAttribute([attribute, ...(delay ?? [`--update=${value}`])]);
+      isDampened = dampenMs > 0;
       if (failing !== '' || published?.failing)
         await updateAttribute([`${FAILING_CHECKS_PREFIX}${attribute}`, change, '--private']);
     } catch (error) {

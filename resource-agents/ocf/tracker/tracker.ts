@@ -52,6 +52,12 @@ const PARAMETERS = {
     default: 0,
     reloadable,
   }),
+  dampen: parameter.time({
+    text: 'Time for which a new score waits for those of the other nodes',
+    longText: 'A fault that all nodes notice within this time then moves nothing.',
+    default: 0,
+    reloadable,
+  }),
   nopreempt: parameter.boolean({ text: 'Whether this node never preempts', default: false, reloadable }),
   name: parameter.string({ text: 'Name that is passed to the notify command', default: '', reloadable }),
   kind: parameter.select(['INSTANCE', 'GROUP'], {
@@ -98,6 +104,7 @@ export interface TrackerSettings {
   readonly heldFiles: readonly string[];
   readonly preemptDelayMs: number;
   readonly noPreempt: boolean;
+  readonly dampenMs: number;
   readonly notifyTimeoutMs: number;
   readonly name: string;
   readonly kind: string;
@@ -183,6 +190,7 @@ async function settingsOf(context: Context): Promise<TrackerSettings> {
     heldFiles: held.map((each) => heldFile(runFolder, canonicalAddress(each) ?? each)),
     preemptDelayMs: preempt_delay,
     noPreempt: nopreempt,
+    dampenMs: parameters.dampen,
     notifyTimeoutMs: notify_timeout,
     name,
     kind,

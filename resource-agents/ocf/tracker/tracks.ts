@@ -1,4 +1,5 @@
 import { readIfPresent } from '../../shared/processes/run-files.ts';
+import { isInterfaceUp } from './interfaces.ts';
 
 /** A script, interface or file that a tracker follows. */
 export interface Track {
@@ -59,13 +60,7 @@ function isFailing({ kind, weight, isReverse }: Track, effect: number | 'fault')
 /** Returns the amount that a track adds to the priority, or `fault`. */
 function effectOf(track: Track, resultOf: ResultOf): number | 'fault' {
   const { kind, name, weight, isReverse } = track;
-  if (kind === 'interface') {
-    // Interfaces without carrier detection, such as tunnels, are "unknown" while they are up.
-    return binaryEffect(
-      track,
-      /^(up|unknown)$/.test(readIfPresent(`/sys/class/net/${name}/operstate`) ?? ''),
-    );
-  }
+  if (kind === 'interface') return binaryEffect(track, isInterfaceUp(name));
   if (kind === 'script') {
     const result = resultOf(name);
     if (result === 'disabled') return 0;

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentContext } from '@holdfast/agent-sdk';
-import { openConnections } from './open-connections.ts';
+import { openConnections } from './port-sockets.ts';
 import { findStopCause } from './stop-cause.ts';
 
 /** Time for a connection that was already balanced to arrive, since a busy kernel queues packets. */
 const IN_FLIGHT_MS = 200;
 const CAUSE_INTERVAL_MS = 1000;
-/** The part of the stop's timeout that no wait may use, because a stop that times out gets the node fenced. */
-const RESERVE_MS = 2000;
+/** The part of a timeout that no wait may use. A stop that times out gets the node fenced. */
+export const RESERVE_MS = 2000;
 
 interface Draining {
   /** The longest time that the load balancers need to stop sending new clients. */

@@ -1,24 +1,40 @@
 import { readFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { unlessAbsent } from '@holdfast/agent-sdk';
+import { checkTcp } from '@holdfast/executor/host';
 
-/** The TCP states ESTABLISHED and SYN_RECV, as numbered in /proc/net/tcp. */
-const OPEN = ['01', '03'];
+/** The states of sockets, as numbered in /proc/net/tcp. A UDP socket that waits for clients is closed. */
+const STATE = { established: '01', synReceived: '03', closed: '07', listening: '0A' } as const;
+const CONNECT_MS = 500;
+/** A host can have hundreds of virtual IPs, and its own addresses come first. */
+const MAX_ADDRESSES = 8;
 
-/** Counts the client connections to a local port, using /proc/net/tcp. Returns undefined if that cannot be read. */
+/** Counts the client connections to a local port. Returns undefined if /proc/net/tcp cannot be read. */
 export function openConnections(port: number): number | undefined {
-  const wanted = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   try {
-    return ['/proc/net/tcp', '/proc/net/tcp6'].reduce((sum, path) => sum + countIn(textOf(path), wanted), 0);
+    return countSockets('tcp', port, [STATE.established, STATE.synReceived]);
   } catch {
     return undefined;
   }
 }
 
-function countIn(table: string, wanted: string): number {
-  const rows = table.split('\n').map((line) => line.trim().split(/\s+/));
-  return rows.filter(([, local = '', , state]) => local.endsWith(wanted) && OPEN.includes(state!)).length;
+/** Returns true if a port of this host takes clients. */
+export async function isPortOpen(port: number): Promise<boolean> {
+  if (countSockets('tcp', port, [STATE.listening]) + countSockets('udp', port, [STATE.closed]) > 0)
+    return true;
+  // The firewall may forward the port to a container, whose sockets are not listed.
+  const hosts = Object.values(networkInterfaces()).flatMap((all = []) => all.slice(0, 1));
+  const attempts = hosts
+    .slice(0, MAX_ADDRESSES)
+    .map(({ address }) => checkTcp({ host: address, port }, CONNECT_MS));
+  return (await Promise.all(attempts)).includes(undefined);
 }
 
-function textOf(path: string): string {
-  return unlessAbsent(() => readFileSync(path, 'utf8')) ?? '';
+function countSockets(protocol: 'tcp' | 'udp', port: number, states: readonly string[]): number {
+  const wanted = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+  return [`/proc/net/${protocol}`, `/proc/net/${protocol}6`]
+    .flatMap((path) => (unlessAbsent(() => readFileSync(path, 'utf8')) ?? '').split('\n'))
+    .filter((line) => line.includes(wanted))
+    .map((line) => line.trim().split(/\s+/))
+    .filter(([, local = '', , state = '']) => local.endsWith(wanted) && states.includes(state)).length;
 }

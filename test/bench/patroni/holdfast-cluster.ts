@@ -52,7 +52,12 @@ export class HoldfastCluster implements ManagedCluster {
   async manage(pooler: PgBouncer): Promise<void> {
     const example = await pooler.configurationFor(this.#cluster);
     const file = join(this.#cluster.directory, 'poolers.crm');
-    writeFileSync(file, example.slice(example.indexOf('primitive poolers')));
+    writeFileSync(
+      file,
+      example
+        .replace(/^order address-before.*/m, '')
+        .replace(' params ', ` params config_directory=${pooler.directory} `),
+    );
     await this.#cluster.machine('m1').holdfast(`configure load ${file} --wait`);
   }
 

@@ -22,6 +22,7 @@ describe.skipIf(reason).each([
 ])('$example with keep-alive clients that repeat nothing', ({ example, address, clone, last }) => {
   const isExternal = address === CLIENT_ADDRESS;
   const cluster = new NamespaceCluster();
+  const warmUp = join(cluster.directory, 'warm-up');
   const answers: string[] = [];
   const started: ChildProcess[] = [];
   const holdfast = (command: string) => cluster.machine('m1').holdfast(command, 120_000);
@@ -39,8 +40,12 @@ describe.skipIf(reason).each([
       void (await machine.script(`ip route add default via ${CLIENT_ADDRESS}`));
     await cluster.open(3, { ...SHIPPED_TIMING, balancers: '0.0.0.0' });
     cluster.observer?.stop();
+    writeFileSync(warmUp, '0');
+    // Like a unit of the type `simple`, the server counts as started before it listens.
     await cluster.configure(
-      withAbruptServer(await exampleFor(cluster, example, isExternal ? {} : { address })),
+      withAbruptServer(await exampleFor(cluster, example, isExternal ? {} : { address }))
+        .replace(' ready_tcp=127.0.0.1:80', '')
+        .replace('command="', `command="sleep $(cat ${warmUp}); `),
     );
     // `cluster init` writes this default, without which the virtual IP would move needlessly.
     await cluster.configure('rsc_defaults resource-stickiness=1');
@@ -49,7 +54,7 @@ describe.skipIf(reason).each([
       const file = join(cluster.directory, 'haproxy.cfg');
       writeFileSync(
         file,
-        exampleFile('balanced-servers/haproxy.cfg').replace('mode http', 'mode http\n  retries 0'),
+        exampleFile('balanced-servers/haproxy.cfg').replace('option redispatch 1', 'retries 0'),
       );
       started.push(cluster.network.followClient('haproxy', ['-q', '-db', '-f', file], () => undefined));
     }
@@ -72,6 +77,16 @@ describe.skipIf(reason).each([
       await holdfast(`resource clear ${clone} --wait 1min`);
       await allServe();
     }
+    expect(failures()).toEqual([]);
+  });
+
+  test('a drain ends only when a server that is slow to listen serves again', async () => {
+    const balancer = await cluster.holderOf('pool-address');
+    const [machine] = cluster.machines.filter(({ name }) => name !== balancer);
+    writeFileSync(warmUp, '8');
+    await machine!.holdfast('node drain -- true', 120_000);
+    writeFileSync(warmUp, '0');
+    expect(await machine!.exec('curl', '--noproxy', '*', '-fsm2', '127.0.0.1')).toContain(machine!.name);
     expect(failures()).toEqual([]);
   });
 

@@ -10,7 +10,15 @@ describe.skipIf(reason)('PostgreSQL behind PgBouncer', () => {
     expect(await underLoad(() => holdfast('db switchover'))).toEqual([]);
   });
 
-  test('a power loss repoints the pooler, and ends the transactions of the lost primary', async () => {
+  test('a second resource on the data directory is refused, also from cibadmin', async () => {
+    const xml = `<primitive id="second" class="ocf" provider="holdfast" type="postgres">
+      <instance_attributes id="i"><nvpair id="n" name="pgdata" value="/srv/pg/data/"/></instance_attributes></primitive>`;
+    await expect(holdfast(`tool cibadmin --create --scope resources --xml-text '${xml}'`)).rejects.toThrow(
+      'pg and second have the same data directory',
+    );
+  });
+
+  test('a power loss ends the transactions of the lost primary', async () => {
     const lost = await primary();
     const client = await startLongQuery();
     await cluster.cut(lost, ['public']);

@@ -3,6 +3,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { portOf } from '../../../packages/programs/lab/src/machines/virtual-switch.ts';
 import { withAbruptServer } from '../../harness/clients/web-traffic.ts';
 import { exampleFile, exampleFor } from '../../harness/namespaces/load-example.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
@@ -35,6 +36,9 @@ function failsOver(nodes: number, host: string, prepare: (site: RoutedSite) => P
     return holder;
   }
 
+  const setUplink = (machine: Machine, state: 'up' | 'down') =>
+    cluster.network.run('ip', 'link', 'set', portOf(machine, 'public'), state);
+
   beforeAll(async () => {
     await site.open(nodes);
     await cluster.configure(`${withAbruptServer(await prepare(site))}\nrsc_defaults resource-stickiness=1`);
@@ -51,6 +55,43 @@ function failsOver(nodes: number, host: string, prepare: (site: RoutedSite) => P
   test('follows a planned move', async () => {
     const former = await moveBy((holder) => holder.holdfast(`node standby ${holder.name}`));
     await former.holdfast(`node online ${former.name} --wait`);
+  });
+
+  test('follows a lost uplink, and promises no failover to a node without one', async () => {
+    const former = await moveBy((holder) => setUplink(holder, 'down'));
+    const { warnings } = await cluster.status();
+    expect(warnings.join()).toMatch(new RegExp(`A check that \\S+ tracks is failing on ${former.name}`));
+    const holder = await site.nextServer();
+    for (const other of cluster.machines) if (other !== holder) await setUplink(other, 'down');
+    await expect(holder.holdfast('node drain --within 10s -- true')).rejects.toThrow(
+      'would have no ready node',
+    );
+    await setUplink(holder, 'down');
+    await pause(12_000);
+    expect(site.holders()).toEqual([holder.name]);
+    for (const each of cluster.machines) await setUplink(each, 'up');
+    await site.nextServer();
+    await until(
+      'the end of the warnings',
+      60_000,
+      async () => !(await cluster.status()).warnings.join().includes('tracks'),
+    );
+  });
+
+  test('serves through a restart of the daemon', async () => {
+    await cluster.settled();
+    const holder = await site.nextServer();
+    const sinceMs = Date.now();
+    await holder.holdfast('maintenance on');
+    await holder.signalDaemon('TERM');
+    await until('the exit', 60_000, () => !holder.daemonRuns());
+    holder.startDaemon();
+    await holder.awaitDaemon();
+    await holder.holdfast(`status --wait ${holder.name}=online`);
+    await holder.holdfast('maintenance off');
+    await cluster.settled();
+    expect((await site.nextServer()).name).toBe(holder.name);
+    expect(site.longestSilenceMs(sinceMs)).toBeLessThan(scaled(1500));
   });
 
   test('follows a power loss', async () => {
@@ -97,7 +138,7 @@ describe.skipIf(reason)('BGP', () => {
       template bgp node { local as 64513; passive; error wait time 1, 5; ipv4 { import all; export none; }; } ${peers.join(' ')}`,
     );
     site.startOnRouter('bird', '-f', '-c', router, '-s', `${router}.socket`);
-    const command = `exec bird -f -s /run/bird.socket -c ${site.write('bird.conf', exampleFile('bgp-address/bird.conf'))}`;
+    const command = `mkdir -p /run/bird && exec bird -f -c ${site.write('bird.conf', exampleFile('bgp-address/bird.conf'))}`;
     return (await exampleFor(cluster, 'bgp-address', { address: ROUTED_ADDRESS })).replace(
       'systemd:bird',
       `ocf:holdfast:service params command="${command}"`,
@@ -187,6 +228,9 @@ describe.skipIf(reason)("a provider's API", () => {
     await site.nextServer();
     site.write('mode', 'limit');
     await expect.poll(warnings).toMatch(/it is unknown which server has .*429/);
+    await expect(holder.holdfast('node drain --within 2s -- true')).rejects.toThrow(
+      'hosted-route is degraded',
+    );
     site.write('mode', '0');
     await expect.poll(warnings).not.toContain('degraded');
     expect([site.holders(), (await site.cluster.status()).failures]).toEqual([[holder.name], []]);

@@ -14,7 +14,7 @@ export async function exampleFor(
 ): Promise<string> {
   const example = loadExample(name);
   const machines = cluster.machines.map((each) => each.name);
-  const given = new Map(Object.entries({ ...values, power: 'none' }));
+  const given = new Map(Object.entries({ ...values, ...(!example.base && { power: 'none' }) }));
   const text = fillExample(
     example,
     machines,

@@ -29,7 +29,8 @@ function example(name: string, promotable = 'db'): StackConfiguration['statement
   return (nodes) => {
     const loaded = loadExample(name);
     const values = loaded.placeholders.map(
-      (each) => [each.name, each.default ?? VALUES[each.name] ?? 'x'] as const,
+      (each) =>
+        [each.name, each.default === 'none' ? NONE : (each.default ?? VALUES[each.name] ?? 'x')] as const,
     );
     const text = fillExample(loaded, nodes, new Map<string, string | typeof NONE>(values));
     return text.replace(/^(#.*)?\n/gm, '').replace(new RegExp(`(?<= )${promotable}(?= )`, 'g'), 'db');

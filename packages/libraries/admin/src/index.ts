@@ -92,7 +92,12 @@ export {
 } from './example/collect-values.ts';
 export { exampleDirectory, exampleNames, loadExample } from './example/example-files.ts';
 export { type ExampleValues, fillExample } from './example/fill-example.ts';
-export { refuseAddressConflict, requireMembers, restrictToNodes } from './example/place-in-cluster.ts';
+export {
+  refuseAddressConflict,
+  requireBase,
+  requireMembers,
+  restrictToNodes,
+} from './example/place-in-cluster.ts';
 export { type Example, readExample } from './example/read-example.ts';
 export { TerminalPrompter } from './example/terminal-prompter.ts';
 export { configurationDifference } from './history/configuration-difference.ts';

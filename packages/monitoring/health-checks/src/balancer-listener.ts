@@ -24,6 +24,8 @@ const REQUEST_TIMEOUT_MS = 3_000;
 const AGENT_SEND_WAIT_MS = 200;
 /** How long a view of the cluster is cached, so that a burst of health checks shares one. */
 const VIEW_CACHE_MS = 100;
+/** For how long after its start a daemon that is not online yet gives an agent check no verdict. */
+const STARTUP_MS = 30_000;
 const MAX_QUERY_CHARS = 512;
 /** Replies in HAProxy's agent protocol. `ready` cancels an earlier `drain`, and `up` an earlier `down`. */
 const AGENT_REPLIES = { up: 'ready up', drain: 'drain up', down: 'down', unclear: 'down' } as const;
@@ -48,6 +50,7 @@ export class BalancerListener {
   readonly #sockets = new Set<Socket>();
   #view: Promise<ServiceView | null> | undefined;
   #cacheTimer: NodeJS.Timeout | undefined;
+  readonly #startedAtMs = performance.now();
 
   constructor(options: BalancerListenerOptions) {
     this.#options = options;
@@ -106,8 +109,19 @@ export class BalancerListener {
     const line = query.split('\n', 1)[0]!.trim();
     const { state, text } = await this.#evaluate(line === '' ? {} : parseHealthCheck(line));
     const reason = state === 'up' ? '' : ` #${text}`;
+    // Without a verdict, HAProxy keeps the state that it had, as it does while the daemon is not running.
+    const reply = state === 'down' && line !== '' && (await this.#isStarting()) ? '' : AGENT_REPLIES[state];
     // Destroy the socket, or a client that keeps sending could hold it open indefinitely.
-    socket.end(`${AGENT_REPLIES[state]}${reason}\n`, () => socket.destroy());
+    socket.end(`${reply}${reason}\n`, () => socket.destroy());
+  }
+
+  /** A daemon that has just started does not know what runs on its host until its probes have finished. */
+  async #isStarting(): Promise<boolean> {
+    const view = await this.#cachedView().catch(() => undefined);
+    const { nodes = [], answeredBy } = view?.status ?? {};
+    const isPending =
+      view === null || nodes.some(({ name, state }) => name === answeredBy && state !== 'online');
+    return isPending && performance.now() < this.#startedAtMs + STARTUP_MS;
   }
 
   async #serveHttp(request: IncomingMessage, response: ServerResponse): Promise<void> {

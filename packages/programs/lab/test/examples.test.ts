@@ -6,7 +6,14 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { metadataXml } from '@holdfast/agent-sdk';
 import { checkAgents, type DescribedAgent, knownAgents, readConfiguration } from '@holdfast/formats';
-import { type Configuration, namedAgents, primitivesOf, validateConfiguration } from '@holdfast/model';
+import {
+  type Configuration,
+  EMPTY_CONFIGURATION,
+  findSharedData,
+  namedAgents,
+  primitivesOf,
+  validateConfiguration,
+} from '@holdfast/model';
 import { injectEvents, nodeLossForecast, settle, simulate } from '@holdfast/what-if';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { collectValues, machinesText } from '../../../libraries/admin/src/example/collect-values.ts';
@@ -69,10 +76,16 @@ const VALUES: Readonly<Record<string, string>> = {
 async function configurationOf(example: Example, machines: readonly string[]): Promise<Configuration> {
   const power = machines.map((_, at) => `192.0.2.${101 + at}`).join(',');
   const device = example.name === 'read-only-clones' ? 'files.example.org:/srv' : '/dev/vg/data';
-  const wanted = new Set(example.placeholders.map((each) => each.name));
-  const all = Object.entries({ ...VALUES, power, device }).filter(([each]) => wanted.has(each));
-  const values = await collectValues(example, { machines, given: new Map(all), log: () => {} });
-  return readConfiguration(fillExample(example, machines, values));
+  const texts = [...(example.base ? [loadExample(example.base)] : []), example].map(async (each) => {
+    const wanted = new Set(each.placeholders.map(({ name }) => name));
+    const all = Object.entries({ ...VALUES, power, device }).filter(([name]) => wanted.has(name));
+    return fillExample(
+      each,
+      machines,
+      await collectValues(each, { machines, given: new Map(all), log: () => {} }),
+    );
+  });
+  return readConfiguration((await Promise.all(texts)).join('\n'));
 }
 
 describe.each(exampleNames())('the example %s', (name) => {
@@ -165,6 +178,29 @@ test('examples can be loaded into one cluster, except those that share services'
   );
   expect(ids.length).toBeGreaterThan(40);
   expect(ids.filter((id, at) => ids.indexOf(id) !== at)).toEqual([]);
+});
+
+test('the examples that a page names one after the other manage each data directory once', async () => {
+  const machines = ['n1', 'n2', 'n3'];
+  const pairs = exampleNames().flatMap((name) => {
+    const readme = readFileSync(join(ROOT, 'examples', name, 'README.md'), 'utf8');
+    const [, prerequisites = ''] = /^## Prerequisites\n(.*?)^## /ms.exec(readme) ?? [];
+    const guides = [...prerequisites.matchAll(/\]\(\.\.\/\.\.\/(docs\/[\w-]+\.md)\)/g)].map(([, path = '']) =>
+      readFileSync(join(ROOT, path), 'utf8'),
+    );
+    const loaded = guides.flatMap((text) =>
+      [...text.matchAll(/holdfast example ([\w-]+)/g)].map(([, first = '']) => first),
+    );
+    return loaded.includes(name) ? [] : [...new Set(loaded)].map((first) => [first, name] as const);
+  });
+  expect(pairs).toContainEqual(['postgres', 'pgbouncer']);
+  for (const pair of pairs) {
+    const both = await Promise.all(pair.map((name) => configurationOf(loadExample(name), machines)));
+    const resources = [
+      ...new Map(both.flatMap((each) => each.resources).map((each) => [each.id, each])).values(),
+    ];
+    expect(findSharedData({ ...EMPTY_CONFIGURATION, resources }, machines), pair.join()).toEqual([]);
+  }
 });
 
 test('the virtual IP does not return to a node until its failed health check passes again', async () => {

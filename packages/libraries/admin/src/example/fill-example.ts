@@ -17,6 +17,9 @@ const PLACEHOLDER = /\{(\w+)\}/g;
 /** Matches the first line of a paragraph that applies to only one value of a placeholder. */
 const CONDITION = /^# If \{(\w+)\} is (\w+):\n/;
 
+/** Matches a part of a statement that is left out with the value that it names. */
+const OPTIONAL_PART = / \[([^\]]*\{(\w+)\}[^\]]*)\]/g;
+
 /** Returns the placeholders that the example needs, in declaration order, given the values known so far. */
 export function neededValues(
   example: Example,
@@ -64,7 +67,12 @@ export function fillExample(example: Example, machines: readonly string[], value
 function paragraphsOf({ paragraphs }: Example, values: ExampleValues): string[] {
   return paragraphs.flatMap((paragraph) => {
     const [, name = '', wanted] = CONDITION.exec(paragraph) ?? [];
-    return (values.get(name) ?? wanted) === wanted ? paragraph.replace(CONDITION, '') : [];
+    if ((values.get(name) ?? wanted) !== wanted) return [];
+    return paragraph
+      .replace(CONDITION, '')
+      .replace(OPTIONAL_PART, (_whole, part: string, value: string) =>
+        values.get(value) === NONE ? '' : ` ${part}`,
+      );
   });
 }
 

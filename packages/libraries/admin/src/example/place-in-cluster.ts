@@ -1,11 +1,19 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, findSharedAddresses, HoldfastError } from '@holdfast/model';
+import type { Example } from './read-example.ts';
 
 /** @throws HoldfastError USAGE if one of an example's nodes is not a member of the cluster */
 export function requireMembers(machines: readonly string[], members: readonly string[]): void {
   const unknownNode = machines.find((each) => !members.includes(each));
   if (unknownNode !== undefined)
     refuse(`${unknownNode} is not a node of this cluster (nodes: ${members.join(', ')})`);
+}
+
+/** @throws HoldfastError USAGE if the cluster lacks the clone of the example to which another one adds */
+export function requireBase({ resources }: Configuration, name: string, base: Example): void {
+  const [, clone] = /^clone (\S+)/m.exec(base.paragraphs.join('\n')) ?? [];
+  if (!resources.some(({ id }) => id === clone))
+    refuse(`example ${name} adds to the resource ${clone}: load the example ${base.name} first`);
 }
 
 /**

@@ -21,6 +21,8 @@ export interface Example {
   /** The minimum and maximum number of nodes. */
   readonly machines: { readonly least: number; readonly most: number };
   readonly placeholders: readonly Placeholder[];
+  /** The example to whose resources this one adds. */
+  readonly base?: string;
   /** The paragraphs of comments and statements that follow the header comment. */
   readonly paragraphs: readonly string[];
 }
@@ -29,6 +31,7 @@ export interface Example {
 const ROW = /^#\s+\{(\w+)\}\s+(\S.*?)\s{2,}(\S.*)$/;
 /** Matches a value kind, such as `address`, `address each`, `address each or none` or `path = /srv`. */
 const KIND = /^(\w+)( each)?( or none)?(?: = (.+))?$/;
+const BASE = /^# Load the example (\S+) first\.$/m;
 /** Matches a node count, such as `2`, `3 to 5` or `2 or more`. */
 const COUNT = /^(\d+)(?: to (\d+)| (or more))?$/;
 
@@ -63,8 +66,10 @@ export function readExample(name: string, text: string): Example {
         text: about,
       };
     });
+  const [, base] = BASE.exec(head) ?? [];
   return {
     name,
+    ...(base && { base }),
     title: lines[0]?.replace(/^#\s*/, '') ?? '',
     machines: { least: Number(least), most: more ? Number.POSITIVE_INFINITY : Number(most) },
     placeholders,

@@ -11,6 +11,7 @@ import {
   readInput,
   readMachines,
   refuseAddressConflict,
+  requireBase,
   requireMembers,
   restrictToNodes,
   supportsNodeCount,
@@ -116,15 +117,18 @@ export class Example extends EditCommand {
       prompter?.close();
     }
     const statements = fillExample(example, machines, values);
-    const constraint = restrictToNodes(example.name, readConfiguration(statements), machines, members);
+    // An addition follows the resources of its base.
+    const constraint = example.base
+      ? ''
+      : restrictToNodes(example.name, readConfiguration(statements), machines, members);
     const text = `${statements}${constraint}`;
     const shown = `${fillExample(example, machines, withoutPasswords(example, values))}${constraint}`;
     if (flags.load) {
       for (const line of guaranteeAdvice(values)) this.logToStderr(line.slice('# '.length));
       await this.#load(flags, example, text);
-    } else if (process.stdout.isTTY !== true) await this.#write(text, machines, values);
+    } else if (process.stdout.isTTY !== true) await this.#write(example, text, machines, values);
     else {
-      await this.#write(shown, machines, values);
+      await this.#write(example, shown, machines, values);
       if (shown !== text)
         this.logToStderr(
           'Passwords are hidden on a terminal. To include them, redirect the output: > cluster.crm',
@@ -143,8 +147,14 @@ export class Example extends EditCommand {
     return { examples };
   }
 
-  async #write(text: string, machines: readonly string[], values: ExampleValues): Promise<void> {
+  async #write(
+    { base }: Design,
+    text: string,
+    machines: readonly string[],
+    values: ExampleValues,
+  ): Promise<void> {
     this.printLines(text.trimEnd());
+    if (base !== undefined) return this.printLines('', `# Load the example ${base} first.`);
     if (machines.length > MAX_FORECAST_NODES) return;
     const { forecastPlacement, formatPlacementForecast, hasFencing } = await import(
       '@holdfast/admin/example-forecast'
@@ -158,11 +168,13 @@ export class Example extends EditCommand {
     this.printLines('', '# Expected placement:', ...lines, ...advice);
   }
 
-  async #load(flags: ExampleFlags, { name }: Design, text: string): Promise<void> {
+  async #load(flags: ExampleFlags, { name, base }: Design, text: string): Promise<void> {
     this.sourceText = text;
     const statements = readStatements(text, { source: name });
-    const edit: Parameters<typeof editConfiguration>[1] = (draft) =>
+    const edit: Parameters<typeof editConfiguration>[1] = (draft) => {
+      if (base !== undefined) requireBase(draft.configuration(), name, loadExample(base));
       refuseAddressConflict(draft, () => draft.update(statements, 'create'));
+    };
     const needsConfirmation = isTerminal() && !flags.yes && !flags['dry-run'];
     if (!flags['dry-run']) {
       const { plan } = await editConfiguration(this.client(flags), edit, {

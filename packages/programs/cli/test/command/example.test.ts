@@ -33,7 +33,7 @@ test('generates an example for the given nodes, with a placement forecast', asyn
   const power = ['power=192.0.2.101,192.0.2.102', 'power_password=a "b" {unit} #c\\'];
   const { out, code } = await write('hot-standby', 'a1,a2', ...PAIR, ...power);
   expect(code).toBe(0);
-  expect(out).toContain('primitive server systemd:nginx op monitor');
+  expect(out).toContain('primitive server systemd:nginx \\\n    op monitor');
   expect(out).toContain('pcmk_host_list=a2 ip=192.0.2.102 username=admin');
   expect(out).toContain('password="a \\"b\\" {unit} #c\\\\" lanplus');
   expect(out).toMatch(/^# {3}a1 lost +address, server$/m);
@@ -54,6 +54,30 @@ test.each([
   expect(out.match(/meta guarantee=availability/g)).toHaveLength(configuration.resources.length);
   const power = ['power=192.0.2.101,192.0.2.102', 'power_password=x'];
   expect((await write(name, 'a1,a2', ...pairs, 'guarantee=availability', ...power)).out).toContain('stonith');
+});
+
+test('checks the port of a service if it is given', async () => {
+  const { out } = await write('hot-standby', 'a1,a2', ...PAIR, 'port=8080', 'power=none');
+  expect(out).toContain('primitive server systemd:nginx params ready_tcp=8080 ');
+});
+
+test('an addition names the example that it needs', async () => {
+  const values = set('poolers=app1', 'password=secret');
+  expect((await write('pgbouncer', 'a1,a2', 'poolers=app1', 'password=x')).out).toContain(
+    'Load the example postgres first',
+  );
+  const server = new FakeControlServer();
+  await server.listen();
+  try {
+    const load = (...words: string[]) => runAt(server.socket, Example, [...words, '--load', '--force']);
+    expect((await load('pgbouncer', ...values)).err).toContain('load the example postgres first');
+    expect(await load('postgres', ...set('address=192.0.2.10', 'power=none'))).toMatchObject({
+      code: 0,
+    });
+    expect(await load('pgbouncer', ...values)).toMatchObject({ code: 0 });
+  } finally {
+    await server.close();
+  }
 });
 
 test('omits optional parts and everything that depends on them', async () => {
@@ -129,7 +153,7 @@ test('prompts for missing values and does not echo passwords', async () => {
   });
   const prompter = new TerminalPrompter(input, output);
   // Paste all input at once, with an invalid address in the first line.
-  input.write('192.0.2\r192.0.2.10\r\r192.0.2.101\r192.0.2.102\r\rs3cret\r');
+  input.write('192.0.2\r192.0.2.10\r\r\r192.0.2.101\r192.0.2.102\r\rs3cret\r');
   const example = loadExample('hot-standby');
   const machines = ['a1', 'a2'];
   const print = (line: string): void => void output.write(`${line}\n`);

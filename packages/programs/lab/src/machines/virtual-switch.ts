@@ -81,6 +81,6 @@ export class VirtualSwitch {
   }
 }
 
-function portOf(machine: NetworkHost, network: Network): string {
+export function portOf(machine: NetworkHost, network: Network): string {
   return `${machine.name}-${network}`;
 }
