@@ -1,12 +1,10 @@
-import { type AgentContext, AgentError, defineAgent, parameter } from '@holdfast/agent-sdk';
-import { awaitClients, RESERVE_MS } from '../../shared/draining/await-clients.ts';
+import { AgentError, defineAgent, EXIT_CODE, parameter } from '@holdfast/agent-sdk';
+import { awaitClients } from '../../shared/draining/await-clients.ts';
+import { PlannedWait } from '../../shared/draining/planned-wait.ts';
 import { isPortOpen } from '../../shared/draining/port-sockets.ts';
 import { isStarted, recordStarted } from '../../shared/processes/started-marker.ts';
 
-/** Time in which a server that is being restarted may open its port again. */
-const REOPEN_MS = 1000;
-
-/** Resource agent that runs only while a server takes clients, and whose stop gives a load balancer time to react. */
+/** Resource agent that reports whether a server takes clients, and whose stop gives a load balancer time to react. */
 export const drain = defineAgent({
   name: 'drain',
   version: '1.0',
@@ -40,12 +38,15 @@ export const drain = defineAgent({
 
   async monitor(context) {
     if (!isStarted(context)) return 'stopped';
-    if (context.intervalMs > 0) await requireOpenPort(context, context.parameters.port, REOPEN_MS);
+    const { port } = context.parameters;
+    // A failure would restart only this resource, which cannot open the port.
+    if (context.intervalMs > 0 && !(await isOpen(port)))
+      throw new AgentError(`nothing listens on port ${port}`, EXIT_CODE.degraded);
     return 'running';
   },
 
   async start(context) {
-    await requireOpenPort(context, context.parameters.port, context.remainingMs - RESERVE_MS);
+    await new PlannedWait(context).until(() => isOpen(context.parameters.port));
     recordStarted(context, true);
   },
 
@@ -60,7 +61,6 @@ export const drain = defineAgent({
   },
 });
 
-async function requireOpenPort(context: AgentContext, port: number, timeoutMs: number): Promise<void> {
-  if (port === 0 || (await context.waitUntil(() => isPortOpen(port), timeoutMs))) return;
-  throw new AgentError(`nothing listens on port ${port}`);
+async function isOpen(port: number): Promise<boolean> {
+  return port === 0 || isPortOpen(port);
 }

@@ -16,7 +16,7 @@ const SEPARATOR = '\x1f';
 /** The line that psql prints between two tables. */
 const NEXT_TABLE = '--';
 const SEVERAL_PROCESSES =
-  'so_reuseport is on, so a command reaches only one of its processes; give each process a port of its own';
+  'so_reuseport is on, so a command may miss some of its processes; turn it off, and give each process its own port';
 
 /** Returns the configured poolers. @throws NotConfiguredError */
 export function poolersOf(context: Context): Pooler[] {

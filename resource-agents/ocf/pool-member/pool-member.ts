@@ -9,8 +9,8 @@ import {
   parameter,
 } from '@holdfast/agent-sdk';
 import { formatEndpoint, type PoolServer } from '@holdfast/model';
-import { awaitClients, RESERVE_MS } from '../../shared/draining/await-clients.ts';
-import { isPortOpen } from '../../shared/draining/port-sockets.ts';
+import { awaitClients } from '../../shared/draining/await-clients.ts';
+import { PlannedWait } from '../../shared/draining/planned-wait.ts';
 import { listAddresses } from '../../shared/network/list-addresses.ts';
 import { isInNetwork } from '../../shared/network/network.ts';
 import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
@@ -92,7 +92,7 @@ export const poolMember = defineAgent({
   async start(context) {
     const own = await join(context);
     // A server that takes longer is no failure: the pool gives it no clients, and the monitors report that.
-    await context.waitUntil(async () => !(await whyUnused(context, own)), context.remainingMs - RESERVE_MS);
+    await new PlannedWait(context).until(async () => !(await whyUnused(context, own)));
   },
 
   async reload(context) {
@@ -125,11 +125,10 @@ async function join(context: Context): Promise<PoolServer> {
   return server;
 }
 
-/** Returns why the server gets no clients, according to the load balancers' checks. Without any, its port decides. */
+/** Returns why the server gets no clients, according to the load balancers' checks. Without any, nothing depends on it. */
 async function whyUnused(context: Context, own: PoolServer): Promise<string | undefined> {
-  const { port } = context.parameters;
   const states = await registryOf(context).states();
-  if (states.length === 0) return (await isPortOpen(port)) ? undefined : `nothing listens on port ${port}`;
+  if (states.length === 0) return undefined;
   const listed = states.flatMap(({ servers }) =>
     servers.filter(({ place }) => place === formatEndpoint(own)),
   );

@@ -34,6 +34,8 @@ export async function withoutConnections(
       'local',
       'proto',
       'kernel',
+      // Without a source, the kernel would not delete the route with its address.
+      ...(verb === 'add' && !address.includes(':') ? ['src', address] : []),
     ]);
     const failure = await runIpBatch(context, commands, {
       isDone: /No such process|File exists|Cannot find device/,

@@ -28,7 +28,7 @@ export function sharedDataError(
   const nodes = [...members.values()].flatMap(({ name, witness }) => (witness ? [] : name));
   const stored = new Set(findSharedData(present, nodes).map(({ problem }) => problem));
   const added = findSharedData(roughlyApplied(present, operations), nodes).filter(
-    ({ problem }) => !stored.has(problem),
+    ({ level, problem }) => level === 'error' && !stored.has(problem),
   );
   return added.length > 0 ? findingsError(added) : undefined;
 }

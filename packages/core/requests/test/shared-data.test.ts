@@ -22,6 +22,23 @@ test.each([
   ['a template', 'rsc_template t ocf:holdfast:mongodb\nprimitive a @t\nprimitive b @t', 1],
   ['a stopped resource', `${A}\n${B} meta target-role=Stopped`, 1],
   ['one common node', `${A}\n${B}\nlocation x a -inf: n1\nlocation y b -inf: n2`, 1],
+  ['an unrelated pattern', `${A}\n${B}\nlocation x /^web/ 10: n1`, 1],
+  ['a colocation', `${A}\n${B}\ncolocation x inf: a b`, 1],
+  [
+    'separate primaries',
+    `${A}\n${B}\nclone as a meta promotable=true\nclone bs b meta promotable=true\ncolocation x -inf: as:Promoted bs:Promoted`,
+    1,
+  ],
+  [
+    'rules on a transient attribute',
+    `${A}\n${B}\nlocation x a rule -inf: side eq 1\nlocation y b rule -inf: side eq 2`,
+    0,
+  ],
+  [
+    'separate groups',
+    `${A}\n${B}\nprimitive i Dummy\nprimitive j Dummy\ngroup g i a\ngroup h j b\ncolocation x -inf: i j`,
+    0,
+  ],
   ['another directory', `${A}\n${B}2`, 0],
   ['other nodes', `${A}\n${B}\nlocation x a rule -inf: #uname ne n1\nlocation y b -inf: n1`, 0],
   [
@@ -31,7 +48,8 @@ test.each([
   ],
   ['an anti-colocation', `${A}\n${B}\ncolocation x -inf: a b`, 0],
 ])('two databases with %s', (_name, text, count) => {
-  expect(findSharedData(readConfiguration(text), ['n1', 'n2', 'n3'])).toHaveLength(count);
+  const found = findSharedData(readConfiguration(text), ['n1', 'n2', 'n3']);
+  expect(found.filter(({ level }) => level === 'error')).toHaveLength(count);
 });
 
 test('the leader refuses a second resource on a data directory, and warns of one that is stored', () => {

@@ -413,8 +413,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   for (const { problem } of findSharedAddresses(state.configuration.configuration))
     warn('SHARED_ADDRESS', `${problem}.`);
   const hosts = [...state.members.values()].flatMap(({ name, witness }) => (witness ? [] : name));
-  for (const { id, problem } of findSharedData(state.configuration.configuration, hosts))
-    warn('SHARED_DATA', `${problem}.`, { resources: [id] });
+  for (const { level, id, problem } of findSharedData(state.configuration.configuration, hosts))
+    if (level === 'error') warn('SHARED_DATA', `${problem}.`, { resources: [id] });
   for (const { problem } of findUnsupported(state.configuration.configuration))
     warn('CONFIGURATION_IGNORED', `The cluster ignores part of its configuration. ${problem}.`);
   for (const { id, fixedTarget, byHost } of context.fenceSetup.devices)

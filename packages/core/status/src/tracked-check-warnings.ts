@@ -1,5 +1,5 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
-import { FAILING_CHECKS_PREFIX, privateAttribute, type Rule } from '@holdfast/model';
+import { admissionOf, FAILING_CHECKS_PREFIX, privateAttribute, type Rule } from '@holdfast/model';
 import { type LostService, type StatusReport, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
 
@@ -34,25 +34,29 @@ export function trackedCheckLosses(
   warnings: readonly StatusWarning[],
   { nodes, resources }: Pick<StatusReport, 'nodes' | 'resources'>,
 ): { readonly losses: ReadonlyMap<string, readonly LostService[]> } {
+  const { configuration } = replica.state.configuration;
   const losses = new Map<string, LostService[]>();
   const failing = warnings.filter(({ code }) => code === 'TRACKED_CHECK_FAILING');
   const hosts = nodes.filter(({ state, witness, standby }) => state === 'online' && !witness && !standby);
   for (const [tracker, own] of Map.groupBy(failing, ({ key = '' }) => key.replace(/^\S+ /, ''))) {
-    const [last, ...others] = hosts.filter(({ name }) => own.every((each) => !each.nodes.includes(name)));
-    if (last === undefined || others.length > 0 || hosts.length < 2) continue;
-    const placed = replica.state.configuration.configuration.constraints.flatMap((each) =>
+    const placed = configuration.constraints.flatMap((each) =>
       each.kind === 'location' && each.rules.some((rule) => reads(rule, tracker))
         ? [each.resource, ...each.sets.flatMap(({ members }) => members)]
         : [],
     );
     const reason = `a check that ${tracker} tracks is failing on the other nodes`;
-    const lost = resources
-      .filter(
-        (each) =>
-          each.nodes.includes(last.name) && [each.id, ...each.parents].some((id) => placed.includes(id)),
-      )
-      .map(({ id }): LostService => ({ resource: id, lacksReadyNode: true, reason }));
-    losses.set(last.name, [...(losses.get(last.name) ?? []), ...lost]);
+    for (const { id, parents, nodes: active } of resources) {
+      const isPlaced = [id, ...parents].some((each) => placed.includes(each));
+      const top = isPlaced ? replica.facts.resolved.get(parents[0] ?? id) : undefined;
+      const usable = hosts.filter(({ name }) => top && admissionOf(configuration, top, name) !== 'banned');
+      const [last, ...others] = usable.filter(({ name }) => own.every((each) => !each.nodes.includes(name)));
+      if (last === undefined || others.length > 0 || usable.length < 2 || !active.includes(last.name))
+        continue;
+      losses.set(last.name, [
+        ...(losses.get(last.name) ?? []),
+        { resource: id, lacksReadyNode: true, reason },
+      ]);
+    }
   }
   return { losses };
 }

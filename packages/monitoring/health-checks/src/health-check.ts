@@ -1,4 +1,4 @@
-import { instancesOf, isServing, isSteady } from '@holdfast/health';
+import { degradedInstances, instancesOf, isServing, isSteady } from '@holdfast/health';
 import { type CopyReport as DatabaseReport, isOwnDatabaseAgent } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import type { HealthCheckQuery, RequiredRole } from './health-check-query.ts';
@@ -120,6 +120,8 @@ function checkInstance({ view, node, question, resource, instance }: InstanceChe
       state: 'down',
       text: instance.failed ? `${name} has failed` : `I/O is suspended on ${name}`,
     };
+  const closed = closedPort(view.status, resource);
+  if (closed !== undefined) return { ...known, state: 'down', text: closed };
   const refusal = mismatchReason(instance.role, question, replication, resource);
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
   // In maintenance the cluster moves nothing, so `target-role` and standby do not drain the instance.
@@ -129,6 +131,14 @@ function checkInstance({ view, node, question, resource, instance }: InstanceChe
   const leaves = resource.managed && !resource.maintenance && (isUnwanted || isEvicted);
   if (leaves) return { ...known, state: 'drain', text: `${name} is about to stop on this node` };
   return { ...known, state: 'up', text: `${name} is ${instance.role.toLowerCase()}` };
+}
+
+/** `ocf:holdfast:drain` is degraded while its server does not listen. Other degraded resources may still serve. */
+function closedPort(status: StatusReport, { id, agent }: ResourceReport): string | undefined {
+  if (agent !== 'ocf:holdfast:drain') return undefined;
+  return degradedInstances(status).find(
+    ({ resource, node }) => resource.id === id && node === status.answeredBy,
+  )?.problem;
 }
 
 /** Returns why the instance does not match the query, as a phrase to follow the resource name. */

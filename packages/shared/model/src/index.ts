@@ -154,6 +154,7 @@ export { describeUnitRisk, isOwnUnit, UNIT_RISK_KINDS, type UnitRisk } from './u
 export { checkEntity } from './validate/check-entity.ts';
 export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
 export { factsOf } from './validate/entity-facts.ts';
+export { admissionOf } from './validate/exclusions.ts';
 export {
   findGuaranteeErrors,
   isMandatoryDependency,

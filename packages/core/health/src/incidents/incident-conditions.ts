@@ -116,7 +116,11 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
   const blocked = isFencingDue
     ? down.filter(({ id, guarantee }) => !failing.has(id) && guarantee !== 'availability')
     : [];
-  const isDraining = !isFencingDue && warningsOf(status).some(({ code }) => code === 'NODE_DRAINING');
+  // A drain moves a primary in two steps, and gives up by itself if the second does not follow.
+  const isDraining =
+    warningsOf(status).some(({ code }) => code === 'NODE_DRAINING') &&
+    status.nodes.every(({ state }) => state === 'online') &&
+    down.some(({ id, lacksPromoted }) => lacksPromoted && !failing.has(id));
   const blockedIds = new Set(blocked.map(({ id }) => id));
   const failed = new Set(status.failures.map(({ resource }) => reportedId(status.resources, resource)));
   // The resource that has failed, or on which an action runs, explains why those that depend on it are stopped.

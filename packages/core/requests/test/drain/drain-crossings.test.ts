@@ -57,13 +57,15 @@ test('the node of a promoted instance is drained only after another instance is 
 });
 
 test('a drain waits while its node is the last one that passes a tracked check', () => {
-  const cluster = clusterOf(`${WEB}\nlocation web-uplink web rule inf: uplink eq 0`);
+  const cluster = clusterOf(
+    `${WEB}\nlocation web-uplink web rule inf: uplink eq 0\nlocation not-n2 web -inf: n2`,
+  );
   const setFailing = (node: string, value: string | null) => {
     const name = privateAttribute(`${FAILING_CHECKS_PREFIX}uplink`);
     cluster.request(node, { kind: 'attribute', node, name, value, lifetime: 'reboot', origin: 'test' });
     cluster.run(2000);
   };
-  for (const node of ['n1', 'n2']) setFailing(node, 'interface eth1');
+  setFailing('n1', 'interface eth1');
   expect(repeat(cluster, 'n3', 'acquire', 'running')).toBe('waiting');
   setFailing('n1', null);
   expect(repeat(cluster, 'n3', 'acquire', 'running')).toBe('running');

@@ -35,7 +35,9 @@ test('a change warns only about the additional resources that a node failure wou
     ...{ member, quorum: true, proof: true },
     stops: member === 'n1' ? [{ resource: 'db' }] : [],
   }));
-  const client = { status: async () => ({ resources: [], forecast }) } as unknown as ControlClient;
+  const client = {
+    status: async () => ({ resources: [], warnings: [], forecast }),
+  } as unknown as ControlClient;
   // Freeze the clock, because on a busy host the command would run out of time and skip the warnings.
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
   const warnings = await redundancyWarnings(client, async () => ({ now: after, after }));

@@ -1,6 +1,7 @@
 import type { Configuration } from '../configuration/configuration.ts';
+import { ConfigurationFacts } from '../configuration/configuration-facts.ts';
+import type { LocationConstraint } from '../configuration/constraint.ts';
 import { resourceParts } from '../configuration/primitives-of.ts';
-import { ResolvedResources } from '../configuration/resolved-resources.ts';
 import type { Primitive, Resource } from '../configuration/resource.ts';
 import type { Rule } from '../configuration/rule.ts';
 import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
@@ -17,13 +18,10 @@ export interface Owner {
 
 /** Returns a test for whether two resources are anti-colocated, or both controlled by date rules or tickets. */
 export function exclusions({ constraints, tags }: Configuration): (a: Owner, b: Owner) => boolean {
-  const namesOf = ({ primitive, resource }: Owner): ReadonlySet<string> => {
-    const names = new Set([primitive.id, primitive.template ?? primitive.id, ...containersOf(resource)]);
-    for (const { id, members } of tags) if (members.some((each) => names.has(each))) names.add(id);
-    return names;
-  };
+  const namesOf = ({ resource }: Owner) => namesIn(resource, tags);
   const antiColocations = constraints.flatMap((each) => {
     if (each.kind !== 'colocation' || parseScore(each.score ?? '') !== -INFINITY_SCORE) return [];
+    if ([each.role, each.withRole].some(isPromotedRole)) return [];
     return [[each.resource, each.withResource, ...each.sets.flatMap(({ members }) => members)]];
   });
   const timed = constraints.flatMap((each) => {
@@ -42,25 +40,8 @@ export function exclusions({ constraints, tags }: Configuration): (a: Owner, b: 
   };
 }
 
-function containersOf(resource: Resource): string[] {
-  return resource.kind === 'clone' ? [resource.id, ...containersOf(resource.child)] : [resource.id];
-}
-
-function hasDate({ expressions }: Rule): boolean {
-  return expressions.some((each) => (each.kind === 'rule' ? hasDate(each) : each.kind === 'date'));
-}
-
-/**
- * Returns those of the nodes on which a resource is certainly allowed. A constraint that is not understood here, such
- * as a mandatory colocation with another resource, leaves none.
- */
-export function certainlyAllowed(
-  configuration: Configuration,
-  resource: Resource,
-  nodes: readonly string[],
-  isSymmetric: boolean,
-): string[] {
-  const { constraints, tags } = configuration;
+/** Returns the ids by which a constraint can refer to a top-level resource or a part of it. */
+function namesIn(resource: Resource, tags: Configuration['tags']): Set<string> {
   const names = new Set(
     resourceParts(resource).flatMap((each) => [
       each.id,
@@ -68,30 +49,83 @@ export function certainlyAllowed(
     ]),
   );
   for (const { id, members } of tags) if (members.some((each) => names.has(each))) names.add(id);
-  const own = constraints.filter(
-    (each) =>
-      each.kind !== 'order' &&
-      (names.has(each.resource ?? '') ||
-        each.sets.some(({ members }) => members.some((id) => names.has(id)))),
-  );
-  const hasPattern = constraints.some((each) => each.kind === 'location' && each.pattern !== undefined);
-  const follows = own.some(
-    (each) => each.kind === 'colocation' && parseScore(each.score ?? '') === INFINITY_SCORE,
-  );
-  if (hasPattern || follows) return [];
-  const locations = own.filter((each) => each.kind === 'location');
-  const isOptIn = !isSymmetric || locations.some((each) => each.resourceDiscovery === 'exclusive');
-  const { baseRule, references } = ResolvedResources.of(configuration).context;
-  return nodes.filter((name) => {
-    const blocks = configuration.nodes.find((each) => each.name === name)?.attributes ?? [];
-    const nodeAttributes = new Map([...evaluateBlocks(blocks, baseRule, { references }), ['#uname', name]]);
-    const scores = locations.flatMap(({ node, score, rules, role }) => {
-      if (/^(promoted|master)$/i.test(role ?? '')) return [];
-      if (node !== undefined) return node === name ? [parseScore(score ?? '') ?? -1] : [];
-      return rules
-        .filter((rule) => evaluateRule(rule, { ...baseRule, nodeAttributes }))
-        .map((rule) => parseScore(rule.score ?? '') ?? -1);
-    });
-    return scores.every((each) => each >= 0) && (scores.length > 0 || !isOptIn);
+  return names;
+}
+
+function isPromotedRole(role: string | undefined): boolean {
+  return /^(promoted|master)$/i.test(role ?? '');
+}
+
+function hasDate({ expressions }: Rule): boolean {
+  return expressions.some((each) => (each.kind === 'rule' ? hasDate(each) : each.kind === 'date'));
+}
+
+/** Whether a resource can run on a node, as far as the configuration tells. */
+export type Admission = 'allowed' | 'banned' | 'unknown';
+
+/** Judges the locations of a top-level resource, and of those with which it must run. */
+export function admissionOf(configuration: Configuration, resource: Resource, node: string): Admission {
+  const { constraints, resources, tags } = configuration;
+  const found = new Set<Admission>();
+  const needed = new Set([resource]);
+  for (const each of needed) {
+    const names = namesIn(each, tags);
+    const isNamed = ({ resource: id, sets }: Pick<LocationConstraint, 'resource' | 'sets'>) =>
+      names.has(id ?? '') || sets.some(({ members }) => members.some((member) => names.has(member)));
+    const locations = constraints
+      .filter((constraint) => constraint.kind === 'location')
+      .filter(
+        (location) => !isPromotedRole(location.role) && (isNamed(location) || location.pattern !== undefined),
+      );
+    found.add(admissionBy(configuration, locations, node));
+    for (const constraint of constraints) {
+      if (constraint.kind !== 'colocation' || parseScore(constraint.score ?? '') !== INFINITY_SCORE) continue;
+      if (!isNamed(constraint)) continue;
+      const primary = resources.find((top) => namesIn(top, []).has(constraint.withResource ?? ''));
+      if (primary && constraint.nodeAttribute === undefined) needed.add(primary);
+      else found.add('unknown');
+    }
+  }
+  return found.has('banned') ? 'banned' : found.has('unknown') ? 'unknown' : 'allowed';
+}
+
+function admissionBy(
+  configuration: Configuration,
+  locations: readonly LocationConstraint[],
+  node: string,
+): Admission {
+  const facts = new ConfigurationFacts(configuration);
+  const { baseRule, references } = facts.resolved.context;
+  const { nodes } = configuration;
+  const attributesOf = (name: string) =>
+    evaluateBlocks(nodes.find((each) => each.name === name)?.attributes ?? [], baseRule, { references });
+  const nodeAttributes = new Map([...attributesOf(node), ['#uname', node]]);
+  const isPermanent = (name: string) =>
+    name === '#uname' || nodes.some((each) => attributesOf(each.name).has(name));
+  const isCertain = ({ expressions, idRef }: Rule): boolean =>
+    idRef === undefined &&
+    expressions.every((each) =>
+      each.kind === 'rule' ? isCertain(each) : each.kind === 'attribute' && isPermanent(each.attribute),
+    );
+  const scores = locations.flatMap(({ rules, pattern, ...location }) => {
+    const score = (text = '') => parseScore(text) ?? Number.NaN;
+    if (location.node !== undefined)
+      return location.node === node
+        ? [{ score: score(location.score), isCertain: pattern === undefined }]
+        : [];
+    return rules
+      .filter((rule) => !isPromotedRole(rule.role))
+      .map((rule) => ({
+        rule,
+        score: score(rule.score),
+        isCertain: pattern === undefined && isCertain(rule),
+      }))
+      .filter(({ rule, isCertain }) => !isCertain || evaluateRule(rule, { ...baseRule, nodeAttributes }));
   });
+  if (scores.some(({ score, isCertain }) => isCertain && score === -INFINITY_SCORE)) return 'banned';
+  if (scores.some(({ score }) => !(score >= 0))) return 'unknown';
+  const isOptIn =
+    !facts.value('symmetric-cluster') || locations.some((each) => each.resourceDiscovery === 'exclusive');
+  if (!isOptIn || scores.some(({ isCertain }) => isCertain)) return 'allowed';
+  return scores.length > 0 ? 'unknown' : 'banned';
 }

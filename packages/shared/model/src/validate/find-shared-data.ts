@@ -2,7 +2,7 @@ import { entityKey } from '../change/entity.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { ConfigurationFacts } from '../configuration/configuration-facts.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
-import { certainlyAllowed, exclusions, type Owner } from './exclusions.ts';
+import { type Admission, admissionOf, exclusions, type Owner } from './exclusions.ts';
 import type { Finding } from './finding.ts';
 
 const MYSQL = ['datadir', '/var/lib/mysql'] as const;
@@ -42,7 +42,8 @@ export function dataDirectoriesOf(configuration: Configuration): ReadonlyMap<str
   const { templates, resources } = configuration;
   const facts = new ConfigurationFacts(configuration);
   const found = new Map<string, Owner[]>();
-  for (const resource of resources)
+  // A path in a bundle lies in its container.
+  for (const resource of resources.filter(({ kind }) => kind !== 'bundle'))
     for (const primitive of primitivesOf(resource)) {
       const agent = templates.find(({ id }) => id === primitive.template) ?? primitive;
       const [name, fallback] = DATA_AGENTS.get(`${agent.provider}:${agent.type}`) ?? [];
@@ -66,30 +67,36 @@ export function dataDirectoriesOf(configuration: Configuration): ReadonlyMap<str
 /**
  * Finds resources that may manage the same data directory on one node. Each would take the other's server for its own,
  * and demote or stop it. Stopping one of them does not help, because its probe still finds that server.
+ * It is only a warning if the constraints do not tell whether the two can meet.
  * @param nodes the nodes that can run resources
  */
 export function findSharedData(configuration: Configuration, nodes: readonly string[]): Finding[] {
   return [...dataDirectoriesOf(configuration)].flatMap(([directory, owners]) => {
     if (owners.length < 2) return [];
-    const isSymmetric = new ConfigurationFacts(configuration).value('symmetric-cluster');
     const exclude = exclusions(configuration);
     const placed = owners.map((each) => ({
       ...each,
-      allowed: new Set(certainlyAllowed(configuration, each.resource, nodes, isSymmetric)),
+      admissions: nodes.map((node) => admissionOf(configuration, each.resource, node)),
     }));
     return placed.flatMap((later, at): Finding[] => {
-      const earlier = placed
-        .slice(0, at)
-        .find((each) => [...each.allowed].some((node) => later.allowed.has(node)) && !exclude(each, later));
+      const meeting = (isMet: (admission?: Admission) => boolean) =>
+        placed
+          .slice(0, at)
+          .find(
+            (each) =>
+              each.admissions.some((own, node) => isMet(own) && isMet(later.admissions[node])) &&
+              !exclude(each, later),
+          );
+      const certain = meeting((each) => each === 'allowed');
+      const earlier = certain ?? meeting((each) => each !== 'banned');
       if (earlier === undefined) return [];
       const { id } = later.primitive;
       const both = [earlier.primitive.id, id].sort().join(' and ');
       const problem =
-        `${both} have the same data directory (${directory}), and would stop each other's server; ` +
-        'delete one of them, or keep them on different nodes with location constraints';
-      return [
-        { level: 'error', entity: entityKey({ kind: 'resource', value: later.resource }), id, problem },
-      ];
+        `${both} have the same data directory (${directory}), and ${certain ? 'would' : 'may'} stop each other's server; ` +
+        'delete one of them, or keep them on different nodes with locations that have resource-discovery=never';
+      const entity = entityKey({ kind: 'resource', value: later.resource });
+      return [{ level: certain ? 'error' : 'warning', entity, id, problem }];
     });
   });
 }
