@@ -1,7 +1,8 @@
 /**
  * A model of every reachable state of two voters, with the rules that let one continue alone: after fencing is
  * confirmed by a device or an operator (rule 9), and after the other leaves cleanly (rule 13). Resources are never
- * stopped on quorum loss here (rule 15), so a second instance would be found. There are no clocks, and every possible
+ * stopped on quorum loss here, and a node restarts a crashed one at any time (rule 15), so a second instance would be
+ * found. There are no clocks, and every possible
  * order of events is explored.
  *
  * Not modelled: services on non-voting nodes, and watchdog fencing (rule 11), which never counts between two voters.
@@ -19,6 +20,10 @@ export interface ModelRules {
   readonly bothHaveTheList: boolean;
   /** Rule 14: the silence of the peer lets a node fence it early, but is no confirmation. */
   readonly silenceProvesNothing: boolean;
+  /** Rule 15: a node does not restart an instance that it has recorded as stopped. */
+  readonly stopEndsRestarts: boolean;
+  /** Rule 15: a new incarnation does not restart what an earlier one owned. */
+  readonly bootEndsRestarts: boolean;
 }
 
 export const ALL_RULES: ModelRules = {
@@ -27,6 +32,8 @@ export const ALL_RULES: ModelRules = {
   leaverYields: true,
   bothHaveTheList: true,
   silenceProvesNothing: true,
+  stopEndsRestarts: true,
+  bootEndsRestarts: true,
 };
 
 /** The result of the search. `violation` is the first violated invariant, `steps` the shortest path to it. */
@@ -40,6 +47,12 @@ export interface ModelResult {
 const LISTS = ['both', 'only0?', 'only1?', 'only0', 'only1'] as const;
 type List = (typeof LISTS)[number];
 
+/**
+ * The service on a node. Only `running` is active. The others learn of `stopped` and `forgotten`, but not of `crashed`.
+ * `forgotten` is the state of a node that would restart although it has given the service up, against the rules.
+ */
+const SERVICES = ['stopped', 'running', 'crashed', 'forgotten'] as const;
+
 interface Member {
   up: boolean;
   life: number;
@@ -48,7 +61,7 @@ interface Member {
   list: List;
   /** The acknowledged writes in the node's log, as a bit mask. */
   log: number;
-  active: boolean;
+  service: (typeof SERVICES)[number];
   /** The peer's newest incarnation that this node has joined with. */
   otherLife: number;
 }
@@ -74,16 +87,16 @@ interface State {
 const MAX_INCARNATIONS = 3;
 const MAX_CONFIRMATIONS = 2;
 
-/** Packs a state into a number: 12 bits per node, 3 for link and writes, 7 per fencing, 4 for the command. */
+/** Packs a state into a number: 13 bits per node, 3 for link and writes, 7 per fencing, 4 for the command. */
 function pack({ members, linked, acknowledged, confirmations, order }: State): number {
   let low = 0;
-  for (const { up, life, joined, list, log, active, otherLife } of members) {
+  for (const { up, life, joined, list, log, service, otherLife } of members) {
     low = low * 2 + Number(up);
     low = low * 4 + life;
     low = low * 2 + Number(joined);
     low = low * 8 + LISTS.indexOf(list);
     low = low * 4 + log;
-    low = low * 2 + Number(active);
+    low = low * 4 + SERVICES.indexOf(service);
     low = low * 4 + otherLife;
   }
   let high = Number(linked) * 4 + acknowledged;
@@ -111,12 +124,12 @@ function unpack(key: number): State {
   };
   const member = (): Member => {
     const otherLife = take(4);
-    const active = take(2) === 1;
+    const service = SERVICES[take(4)] as Member['service'];
     const log = take(4);
     const list = LISTS[take(8)] as List;
     const joined = take(2) === 1;
     const life = take(4);
-    return { up: take(2) === 1, life, joined, list, log, active, otherLife };
+    return { up: take(2) === 1, life, joined, list, log, service, otherLife };
   };
   const second = member();
   const first = member();
@@ -153,8 +166,14 @@ function areTogether([a, b]: State['members']): boolean {
   return a.up && b.up && a.joined && b.joined && a.otherLife === b.life && b.otherLife === a.life;
 }
 
-function powerOff(member: Member): void {
-  Object.assign(member, { up: false, joined: false, active: false });
+function powerOff(member: Member, rules: ModelRules): void {
+  const service = rules.bootEndsRestarts || !owns(member) ? 'stopped' : 'forgotten';
+  Object.assign(member, { up: false, joined: false, service });
+}
+
+/** Returns true if a node's records do not show the service as stopped. */
+function owns({ service }: Member): boolean {
+  return service === 'running' || service === 'crashed';
 }
 
 function nextWrite(state: State): number {
@@ -164,7 +183,7 @@ function nextWrite(state: State): number {
 /** Emits the steps that involve only one node. */
 function stepsOfOne(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): void {
   const member = state.members[at];
-  const { up, life, joined, list, active } = member;
+  const { up, life, joined, list, service } = member;
   if (!up) {
     if (life < MAX_INCARNATIONS)
       emit(`boot ${at}`, ({ members }) => {
@@ -173,11 +192,15 @@ function stepsOfOne(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): voi
       });
     return;
   }
-  emit(`crash ${at}`, ({ members }) => powerOff(members[at]));
-  if (active)
-    emit(`stop on ${at}`, ({ members }) => {
-      members[at].active = false;
+  emit(`crash ${at}`, ({ members }) => powerOff(members[at], rules));
+  const become = (step: string, next: Member['service']) =>
+    emit(step, ({ members }) => {
+      members[at].service = next;
     });
+  if (owns(member)) become(`stop on ${at}`, rules.stopEndsRestarts ? 'stopped' : 'forgotten');
+  if (service === 'running') become(`the service crashes on ${at}`, 'crashed');
+  if (service === 'crashed' || service === 'forgotten')
+    become(`${at} restarts the service in place`, 'running');
   if (isSole(member, at) && joined) {
     const write = nextWrite(state);
     if (write > 0)
@@ -185,10 +208,7 @@ function stepsOfOne(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): voi
         next.members[at].log |= write;
         next.acknowledged |= write;
       });
-    if (!active && !state.order)
-      emit(`start by ${at} alone`, ({ members }) => {
-        members[at].active = true;
-      });
+    if (!owns(member) && !state.order) become(`start by ${at} alone`, 'running');
   }
   const yields = rules.leaverYields && list === `only${1 - at}?`;
   const isTied = joined && (list === 'both' || list.endsWith('?')) && !yields;
@@ -221,7 +241,7 @@ function stepsOfConfirmations(state: State, rules: ModelRules, emit: Emit): void
     if (!confirmed) {
       emit(`the device resets ${1 - by}`, ({ members, confirmations }) => {
         const target = members[1 - by] as Member;
-        powerOff(target);
+        powerOff(target, rules);
         confirmations[index] = { by, byLife, confirmed: true, targetLife: target.life };
       });
       return;
@@ -260,7 +280,7 @@ function stepsTogether(state: State, emit: Emit): void {
       for (const member of next.members) member.log |= write;
       next.acknowledged |= write;
     });
-  if (!a.active && !b.active && !state.order && a.list === 'both' && b.list === 'both')
+  if (!owns(a) && !owns(b) && !state.order && a.list === 'both' && b.list === 'both')
     for (const to of [0, 1] as const)
       emit(`a start is sent to ${to}`, (next) => {
         next.order = { to, life: next.members[to].life };
@@ -276,7 +296,7 @@ function stepsOfCleanLeave(state: State, at: 0 | 1, rules: ModelRules, emit: Emi
   const done = `only${at}` as List;
   if (!stays.up) return;
   if (state.linked && areTogether(state.members) && stays.list === 'both' && leaver.list === 'both') {
-    if (!leaver.active && state.order?.to !== other)
+    if (!owns(leaver) && state.order?.to !== other)
       emit(`${at} writes the list without ${other}`, ({ members }) => {
         members[at].list = open;
       });
@@ -307,7 +327,7 @@ function stepsOfRejoin(state: State, at: 0 | 1, emit: Emit): void {
 
 function violationOf({ members, acknowledged }: State): string | undefined {
   const [a, b] = members;
-  if (a.active && b.active) return 'S1: two active instances';
+  if (a.service === 'running' && b.service === 'running') return 'S1: two active instances';
   if (isSole(a, 0) && isSole(b, 1)) return 'rule 1: two sole voters';
   for (const at of [0, 1] as const) {
     const member = members[at];
@@ -332,14 +352,14 @@ function stepsFrom(state: State, rules: ModelRules, emit: Emit): void {
   if (!order) return;
   emit('the start is carried out, or refused', (next) => {
     const target = next.members[order.to] as Member;
-    if (target.up && target.life === order.life) target.active = true;
+    if (target.up && target.life === order.life) target.service = 'running';
     next.order = undefined;
   });
 }
 
 /** A hash set of positive numbers. A `Set` with millions of entries would dominate the search time. */
 class SeenStates {
-  readonly #slots = new Float64Array(2 ** 22);
+  readonly #slots = new Float64Array(2 ** 23);
   size = 0;
 
   /** Adds a key and returns true if it is new. */
@@ -362,7 +382,7 @@ export function searchTwoNodeModel(rules: ModelRules = ALL_RULES): ModelResult {
     joined: true,
     list: 'both',
     log: 0,
-    active: false,
+    service: 'stopped',
     otherLife: 1,
   });
   const start = pack({
