@@ -234,7 +234,7 @@ export class LocalFailover implements TimedPart {
       if (action.operation === 'start' && this.#mode === 'acting') this.#start(family, action, standings);
       else if (this.#mode === 'acting' || isProbe(action)) family.run(action);
     }
-    if (this.#mode === 'acting') family.retryFailed(isVacant);
+    if (this.#mode === 'acting') family.retryFailed(isVacant, this.#isLast());
   }
 
   #start(family: LocalFamily, action: GraphAction, standings: ReadonlyMap<string, ServiceStanding>): void {

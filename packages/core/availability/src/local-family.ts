@@ -82,17 +82,19 @@ export class LocalFamily {
     this.#operations.admit({ action: withAgentMeta(action, replica.facts), token: null }, nowMs, wallMs);
   }
 
-  /** Clears the failures that keep the family from running, because no leader will. */
-  retryFailed(isNeeded: boolean): void {
+  /**
+   * Clears the failures that keep the family from running, because no leader will.
+   * @param isLast whether no other node could take over, so that the first retry need not give one time for that
+   */
+  retryFailed(isNeeded: boolean, isLast: boolean): void {
     const { wallMs, outbox, autonomy, options, replica } = this.#context;
     const isDue = (id: string) => {
       const streak = parseStreak(this.#operations.attributes.get(streakAttribute(id)));
       // A failed probe begins no streak, but its first retry does.
       const since = streak ?? { failures: 0, retries: 0, beganMs: 0, lastMs: 0 };
-      return (
-        autonomy.mayRetryStart(id, options.name) &&
-        remainingMs(replica.facts, id, 'retry', since, wallMs) === 0
-      );
+      const waitMs = remainingMs(replica.facts, id, 'retry', since, wallMs);
+      const isOver = waitMs === 0 || (waitMs !== undefined && isLast && since.retries === 0);
+      return isOver && autonomy.mayRetryStart(id, options.name);
     };
     if (!isNeeded || this.isBusy) return;
     for (const resource of new Set(this.plan?.exhausted.filter(isDue))) {

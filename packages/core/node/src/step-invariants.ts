@@ -37,7 +37,10 @@ export class StepInvariants {
     if (replica.facts.prefersAvailability(resource)) return;
     // An address that is put back has never stopped, so it needs no new grant.
     const { job, restores } = member.operations.slots.get(resource)?.running ?? {};
-    const refusal = member.startsRefused(nowMs) ?? (job && !restores ? member.notGranted(job.action) : null);
+    const isInPlace = job?.onRestartStep !== undefined || (restores && member.restartsInPlace(resource));
+    const refusal = isInPlace
+      ? member.restartRefused(resource)
+      : (member.startsRefused(nowMs) ?? (job && !restores ? member.notGranted(job.action) : null));
     assert(refusal === null, 'a start must have authority and a grant (S2, S8, S9)', {
       resource,
       operation,

@@ -18,6 +18,7 @@ export type TimerName =
   | 'status'
   | 'warm-up of the policy engine'
   // A node that runs resources.
+  | 'restart in place'
   | 'operations'
   | 'write of the node state'
   | 'hello'

@@ -1,6 +1,5 @@
 import { isOwnAddressAgent, OCF, OP_STATUS, PARTLY_DELETED_EXIT_CODE } from '@holdfast/model';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
-import { hasReportedFailure } from './job-result.ts';
 import type { ResourceSlot } from './resource-slot.ts';
 import { timeoutFor } from './started-instance.ts';
 
@@ -31,7 +30,7 @@ export function isDeletedAddress(
   const isMissing = result.rcCode === OCF.notRunning || result.rcCode === PARTLY_DELETED_EXIT_CODE;
   if (result.opStatus !== OP_STATUS.done || !isMissing) return false;
   // A stop removes the recurring operations as soon as it is admitted, and a reported failure is the leader's to handle.
-  return slot.recurringOf(job) !== undefined && ![...slot.recurring.values()].some(hasReportedFailure);
+  return slot.recurringOf(job) !== undefined && !slot.hasFailedMonitor;
 }
 
 /** Counts an attempt to restore the address. Returns false if there have been too many. */

@@ -1,6 +1,7 @@
 import { transitionKey } from '@holdfast/cluster-state';
 import { type GraphAction, OCF } from '@holdfast/model';
 import type { Job, ResourceSlot } from './resource-slot.ts';
+import { attributesFor } from './started-instance.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
@@ -20,6 +21,20 @@ export function localStopJob(
   const attributes = { ...lastAction.attributes, CRM_meta_timeout: String(timeoutMs) };
   const action = { ...lastAction, id: 0, operation, operationKey: `${id}_${operation}_0`, attributes };
   return localJob(action, timeoutMs, OCF.ok);
+}
+
+/** Creates a step of a restart in place. The instance keeps the parameters that it was started with (rule 20). */
+export function restartStepJob(
+  { instance }: ResourceSlot,
+  action: GraphAction,
+  onRestartStep: (isDone: boolean) => void,
+): Job {
+  const attributes = {
+    ...attributesFor({ ...action, operation: 'stop' }, instance),
+    CRM_meta_in_place: 'true',
+  };
+  const { timeoutMs } = makeJob({ action, token: null });
+  return { ...localJob({ ...action, attributes }, timeoutMs, OCF.ok), onRestartStep };
 }
 
 /** Creates the job for a command, parsing its numeric attributes and filling in defaults. */

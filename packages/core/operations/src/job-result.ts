@@ -69,3 +69,9 @@ export function hasReportedFailure(recurring: Recurring | undefined): boolean {
     hasFailed(opStatus, rcCode, recurring.job.targetRc)
   );
 }
+
+/** Turns a recurring monitor's "not running", which would release the instance, into a failure that needs a stop. */
+export function withoutRelease(job: Job, result: AgentResult): AgentResult {
+  if (job.intervalMs === 0 || job.targetRc !== OCF.ok || !reportsStopped(job, result)) return result;
+  return { ...result, rcCode: OCF.error, exitReason: result.exitReason ?? 'it is not running' };
+}

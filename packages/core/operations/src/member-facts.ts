@@ -17,6 +17,8 @@ export interface MemberFacts {
   currentMeta(resource: NonNullable<GraphAction['resource']>): Record<string, string> | undefined;
   /** Returns true if this node may put back the deleted address of an instance that runs here. */
   mayRestore(instance: string, nowMs: number): boolean;
+  /** Returns true if this node has no quorum, and may restart the instance in place (rule 15). */
+  restartsInPlace(instance: string): boolean;
   /** Returns true if this node may start an instance without a leader's command (rule 30). */
   prefersAvailability(instance: string): boolean;
   /** Returns a text that changes when the instance's resource, group or clone is edited. */

@@ -1,10 +1,10 @@
-import { hasFailed, OCF, OP_STATUS, ownershipSubject, STARTING } from '@holdfast/model';
-import type { AgentResult, FenceResult } from '@holdfast/ports';
+import { type GraphAction, hasFailed, OCF, OP_STATUS, ownershipSubject, STARTING } from '@holdfast/model';
+import { type AgentResult, assert, type FenceResult } from '@holdfast/ports';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
 import { BrokenAgentRecovery, withBrokenAgent } from './broken-agent-recovery.ts';
 import { ChangeLog } from './change-log.ts';
 import { CommandIntake } from './command-intake.ts';
-import { localJob, localStopJob, makeJob } from './command-job.ts';
+import { localJob, localStopJob, makeJob, restartStepJob } from './command-job.ts';
 import { declaredFailure } from './declared-failure.ts';
 import { agentResultOf, runDevice } from './device-operations.ts';
 import { FailureCounter } from './failure-counter.ts';
@@ -18,6 +18,7 @@ import {
   isProbe,
   reportsStopped,
   withoutInstance,
+  withoutRelease,
   withTargetGone,
 } from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
@@ -35,6 +36,9 @@ import { TransientAttributes } from './transient-attributes.ts';
 
 /** Operations that change a resource's state and therefore cancel its recurring operations. */
 const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
+
+/** Operations after which another node may be given the instance or its role. */
+const GIVING_UP: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 
 /** Why this node cancels a run: it lost authority, a migration target is gone, or a newer command superseded it. */
 type CancelReason = 'authority' | 'target' | 'newer';
@@ -172,7 +176,8 @@ export class OperationExecutor {
     for (const slot of this.slots.all()) {
       const operation = slot.running?.job.operation ?? '';
       const isOrderedStart = STARTING.has(operation) && slot.running?.job.token !== null;
-      if (isOrderedStart || (operation === 'monitor' && toStop.includes(slot.id)))
+      const isOwnStart = operation === 'start' && slot.running?.job.onRestartStep !== undefined;
+      if (isOrderedStart || ((operation === 'monitor' || isOwnStart) && toStop.includes(slot.id)))
         this.#cancel(slot, 'authority');
     }
   }
@@ -203,6 +208,26 @@ export class OperationExecutor {
   runLocally(resource: string, operation: 'stop' | 'demote', timeoutMs: number, wallMs: number): void {
     const slot = this.slots.toStop(resource);
     if (slot) this.#enqueue(slot, localStopJob(slot, operation, timeoutMs), wallMs);
+  }
+
+  /** Runs a stop or start of an idle instance that is being restarted in place. No report shows that stop (rule 15). */
+  runRestartStep(
+    slot: ResourceSlot,
+    action: GraphAction,
+    wallMs: number,
+    onEnd: (isDone: boolean) => void,
+  ): void {
+    assert(
+      slot.idle && slot.isRestarting && slot.isKept,
+      'only a kept instance is restarted in place (rule 15)',
+    );
+    this.#start(slot, restartStepJob(slot, action, onEnd), wallMs);
+  }
+
+  /** Lets the monitors of an instance run again after a restart in place. */
+  endRestart(slot: ResourceSlot, nowMs: number): void {
+    slot.isRestarting = false;
+    if (this.slots.get(slot.id) === slot) this.#recurring.reschedule(slot, nowMs);
   }
 
   /**
@@ -252,6 +277,8 @@ export class OperationExecutor {
   }
 
   #enqueue(slot: ResourceSlot, job: Job, wallMs: number): void {
+    slot.isRestarting = false;
+    if (GIVING_UP.has(job.operation)) slot.isGivenUp = true;
     if (job.intervalMs > 0) this.#recurring.register(slot, job);
     else if (CHANGING.has(job.operation)) this.#recurring.cancelAll(slot);
     if (slot.running) slot.queue.push(job);
@@ -283,7 +310,7 @@ export class OperationExecutor {
     const beganAt = Math.floor(wallMs / 1000);
     const { resource } = slot.history;
     const before = { instance: slot.instance, stopped: slot.activeSince === 0 };
-    const own = slot.attributesFor(job);
+    const own = job.onRestartStep ? job.action.attributes : slot.attributesFor(job);
     const meta = this.#facts.currentMeta(resource);
     const attributes = meta ? { ...own, ...meta } : own;
     const isRepeat = slot.recurringOf(job)?.reported !== undefined;
@@ -301,8 +328,10 @@ export class OperationExecutor {
     };
     this.#runs.set(runId, slot);
     if (STARTING.has(job.operation)) slot.activeSince = slot.activeSince || ++this.#activations;
+    const isOrderedStart = job.token !== null && /^(start|migrate_from)$/.test(job.operation);
+    if (isOrderedStart) slot.isGivenUp = slot.queue.some(({ operation }) => GIVING_UP.has(operation));
     // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.
-    if (job.intervalMs === 0 && job.operation !== 'notify') {
+    if (job.intervalMs === 0 && job.operation !== 'notify' && !job.onRestartStep) {
       slot.history.recordPending(this.#executed(slot, slot.running, OP_STATUS.pending));
       this.changes.changed(slot.id);
     }
@@ -356,6 +385,10 @@ export class OperationExecutor {
       this.intake.reportJobResult(job, 'done', reported.rcCode, null);
       return;
     }
+    if (job.onRestartStep) {
+      job.onRestartStep(this.#finishRestartStep(slot, running, reported, nowMs, wallSeconds));
+      return;
+    }
     if (this.slots.isStopOfOtherName(slot, job, reported)) {
       if (job.token)
         this.intake.reportJobResult(job, 'failed', reported.rcCode, 'stopped under another name');
@@ -377,7 +410,11 @@ export class OperationExecutor {
     const hasNone = this.#hasNoInstance(slot, job);
     const wasStopped = job.operation === 'start' ? running.before.stopped : hasNone;
     const own = withBrokenAgent(job, hasNone ? withoutInstance(job, reported) : reported, !wasStopped);
-    const result = because === 'target' ? withTargetGone(own) : failIfStartStuck(slot, job, own);
+    const checked = because === 'target' ? withTargetGone(own) : failIfStartStuck(slot, job, own);
+    const result =
+      reportsStopped(job, checked) && this.#facts.restartsInPlace(slot.id)
+        ? withoutRelease(job, checked)
+        : checked;
     if (reported.unknown && STARTING.has(job.operation)) slot.hasStuckStart = true;
     // If the leader has sent this monitor again meanwhile, the lookup fails, so this job does not delay the new one.
     const recurring = slot.recurringOf(job);
@@ -439,6 +476,28 @@ export class OperationExecutor {
       recurring.reported = { rcCode: result.rcCode, opStatus: result.opStatus };
   }
 
+  /** Records only the start that ends a failure, so that a leader does not recover the instance a second time. */
+  #finishRestartStep(
+    slot: ResourceSlot,
+    running: NonNullable<ResourceSlot['running']>,
+    result: AgentResult,
+    nowMs: number,
+    wallSeconds: number,
+  ): boolean {
+    const { job, runId } = running;
+    this.#cancelling.delete(runId);
+    logOperation(this.#outbox, { resource: slot.id, node: this.#facts.name, job, result });
+    if (result.unknown && job.operation === 'start') slot.hasStuckStart = true;
+    const isDone = !hasFailed(result.opStatus, result.rcCode, OCF.ok) && result.opStatus === OP_STATUS.done;
+    if (!isDone || job.operation !== 'start' || !slot.hasFailedMonitor) return isDone;
+    this.#failures.observe(slot, job, result, nowMs);
+    slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
+    slot.rerunFailedMonitors();
+    this.changes.changed(slot.id);
+    this.changes.unsolicited = true;
+    return true;
+  }
+
   /**
    * Follows the first probe of an inherited instance that this node still owns with a stop and another probe, if it
    * finds nothing. The earlier daemon may have died during a start or stop, and a probe can miss such a service.
@@ -483,6 +542,7 @@ export class OperationExecutor {
     )
       slot.activeSince = 0;
     else slot.activeSince = slot.activeSince || ++this.#activations;
+    slot.isGivenUp ||= slot.activeSince === 0;
   }
 
   #executed(slot: ResourceSlot, running: NonNullable<ResourceSlot['running']>, status: number) {

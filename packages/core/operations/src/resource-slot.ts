@@ -10,6 +10,7 @@ import { parameterDigest } from '@holdfast/policy-engine';
 import type { AgentResult } from '@holdfast/ports';
 import type { FencingToken } from '@holdfast/protocol';
 import { isSameAgent } from './agent-metadata-cache.ts';
+import { hasReportedFailure } from './job-result.ts';
 import { OperationHistory } from './operation-history.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 import {
@@ -35,6 +36,8 @@ export interface Job {
   /** Token of the command that the job belongs to; null for repeats of a recurring operation and for local stops. */
   readonly token: FencingToken | null;
   readonly transitionKey: string;
+  /** Set for a step of a restart in place (rule 15). It is called with whether the step has succeeded. */
+  readonly onRestartStep?: (isDone: boolean) => void;
 }
 
 export interface Recurring {
@@ -89,6 +92,10 @@ export class ResourceSlot {
   hasStuckStart = false;
   /** The instance started or found here, until confirmed stopped. Later operations use its parameters (rule 20). */
   instance: StartedInstance | undefined;
+  /** Whether a leader may have learned that the instance is stopped or stopping. Only a leader's start ends that. */
+  isGivenUp = false;
+  /** Whether the instance is part of a restart in place. Its monitors wait, and any other operation ends that. */
+  isRestarting = false;
   /** Whether an earlier incarnation left the instance, and this one has no result for it yet. */
   isInherited = false;
   /** Whether the instance found here had another resource name and has stopped. A running monitor is then void. */
@@ -245,13 +252,22 @@ export class ResourceSlot {
     if (explains) this.hasUnexplainedExit = false;
   }
 
+  /** Whether no report of this node can have released the instance, and no start of it may still be in progress. */
+  get isKept(): boolean {
+    return this.instance !== undefined && this.activeSince > 0 && !this.isGivenUp && !this.hasStuckStart;
+  }
+
+  get hasFailedMonitor(): boolean {
+    return [...this.recurring.values()].some(hasReportedFailure);
+  }
+
   get idle(): boolean {
     return this.running === null && this.queue.length === 0;
   }
 
   /** Returns when the next recurring operation is due; Infinity if the slot is busy or there is none. */
   nextDueMs(): number {
-    if (!this.idle) return Number.POSITIVE_INFINITY;
+    if (!this.idle || this.isRestarting) return Number.POSITIVE_INFINITY;
     let dueMs = Number.POSITIVE_INFINITY;
     for (const { nextAtMs } of this.recurring.values()) dueMs = Math.min(dueMs, nextAtMs);
     return dueMs;

@@ -54,7 +54,9 @@ test.each([
 
 test('the leader refuses a second resource on a data directory, and warns of one that is stored', () => {
   const cluster = new CrmCluster(`${FENCING}\n${A}`);
-  expect(() => cluster.load(B)).toThrow('a and b have the same data directory');
+  const id = cluster.configure('n1', readConfiguration(`${A}\n${B}`));
+  cluster.run(1000);
+  expect(JSON.stringify(cluster.answers.get(id))).toContain('a and b have the same data directory');
   vi.mocked(sharedDataError).mockReturnValueOnce(undefined);
   cluster.load(B);
   cluster.load('property batch-limit=7');

@@ -14,10 +14,11 @@ import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
 import type { NodeContext } from '../node-context.ts';
-import { isAdmitted, whyNoAuthority, whyNotGranted } from '../permissions/may-start.ts';
+import { isAdmitted, whyNoAuthority, whyNoRestart, whyNotGranted } from '../permissions/may-start.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { FenceExecutor } from './fence-executor.ts';
+import { InPlaceRestart } from './in-place-restart.ts';
 import { QuorumLoss } from './quorum-loss.ts';
 import { Reporter } from './reporter.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
@@ -39,6 +40,7 @@ export class LocalMember implements MemberFacts {
   readonly #context: NodeContext;
   readonly #reporter: Reporter;
   readonly #quorumLoss: QuorumLoss;
+  readonly #restarts: InPlaceRestart;
   readonly #memory: PersistedNodeState;
   readonly #watchdog: WatchdogController;
   readonly #bootSince: number;
@@ -74,6 +76,7 @@ export class LocalMember implements MemberFacts {
       byWatchdog: () => this.#watchdog.mayBeReliedOn && takeover.watchdogCounts,
       needsStop: () => takeover.needsStop,
     });
+    this.#restarts = new InPlaceRestart(context, this.operations, this);
     const leaseHolds = () => this.lease.holds(context.nowMs);
     this.fences = new FenceExecutor(context, runner, this.operations, leaseHolds);
     this.#watchdog = new WatchdogController(context, memory.watchdog, {
@@ -116,7 +119,25 @@ export class LocalMember implements MemberFacts {
     const { autonomy, replica } = this.#context;
     if (autonomy.mustStopAll || !autonomy.mayRetryStart(instance, this.name)) return false;
     // An address that prefers availability needs no authority (rule 30).
-    return replica.facts.prefersAvailability(instance) || this.startsRefused(nowMs) === null;
+    if (replica.facts.prefersAvailability(instance)) return true;
+    return this.startsRefused(nowMs) === null || this.restartsInPlace(instance);
+  }
+
+  get keepsInstances(): boolean {
+    return this.#quorumLoss.keepsInstances;
+  }
+
+  restartsInPlace(instance: string): boolean {
+    return this.keepsInstances && this.restartRefused(instance) === null;
+  }
+
+  restartRefused(instance: string): string | null {
+    const { autonomy, replica, lifecycle, nowMs } = this.#context;
+    const slot = this.operations.slots.get(instance);
+    if (!slot || lifecycle.isShuttingDown || !autonomy.mayRetryStart(instance, this.name))
+      return 'this node may not act on it';
+    const lacksAuthority = this.keepsInstances ? null : this.startsRefused(nowMs);
+    return lacksAuthority ?? whyNoRestart(replica.state, replica.facts, this, slot);
   }
 
   prefersAvailability(instance: string): boolean {
@@ -281,6 +302,7 @@ export class LocalMember implements MemberFacts {
     this.fences.advance();
     this.#followClaims();
     this.#quorumLoss.advance();
+    this.#restarts.advance();
     this.#probeOrphans();
     this.#confirmParameters();
     this.operations.advance(nowMs, wallMs);

@@ -51,6 +51,8 @@ export class QuorumLoss {
   /** Whether the watchdog must no longer be fed, for example because a stop has failed. */
   selfFence = false;
   action: QuorumLossAction;
+  /** Whether this node has no lease, and the others can take over only after it has been powered off or reset. */
+  keepsInstances = false;
   /** Whether this node was fenced, and has stopped its instances or can do nothing more to stop them. */
   hasFinished = false;
 
@@ -75,6 +77,7 @@ export class QuorumLoss {
       this.#lapsed = false;
       this.selfFence = false;
       this.action = undefined;
+      this.keepsInstances = false;
       if (this.#tried.size > 0) this.#tried.clear();
       return;
     }
@@ -88,6 +91,7 @@ export class QuorumLoss {
       withdrawnTicketUses(this.#context, slots, { hasLease: false }).length > 0;
     const policy = mustStopAll ? 'stop' : this.#policy(hasLostTicket);
     this.action = this.#resourceAction(policy);
+    this.keepsInstances = policy === 'leave' && !this.#takeover.byWatchdog() && !this.#takeover.needsStop();
     if (replica.state.siteTickets.list.length > 0) timers.after('ticket expiry', TICKET_POLL_MS);
     const stopAtMs = mustStopAll ? nowMs : this.#stopAtMs();
     const isWaiting = !timers.hasPassed('stop without quorum', stopAtMs);

@@ -62,6 +62,28 @@ export function whyNotGranted(
   return granted ? null : `the replicated log does not assign the resource to ${owner}`;
 }
 
+/**
+ * Returns why a node may not restart an instance in place, or null (rule 15). The others can be given the instance only
+ * after a report of this node has released it, or after this node has been fenced.
+ *
+ * @param isKept whether no record of this incarnation has shown the instance as stopped since it was started or found
+ */
+export function whyNoRestart(
+  state: Pick<ReplicatedState, 'holders' | 'members'>,
+  facts: ConfigurationFacts,
+  self: Self,
+  { id, isKept }: { readonly id: string; readonly isKept: boolean },
+): string | null {
+  if (!isAdmitted(state.members.get(self.name), self.incarnation)) return 'this incarnation is not admitted';
+  if (facts.promotedRole(id) !== undefined) return 'only a leader decides on the roles of its instances';
+  if (facts.prefersAvailability(id)) return 'it has a recovery of its own (rule 30)';
+  const isGranted = state.holders
+    .get(id)
+    ?.some(({ node, incarnation }) => node === self.name && incarnation === self.incarnation);
+  if (!isGranted) return 'the replicated log does not assign it to this incarnation';
+  return isKept ? null : 'it may have been released';
+}
+
 /** Returns the name of the ownership record that a start, promotion or migration step needs, if it needs one. */
 export function requiredOwnership({ operation, resource }: GraphAction): string | undefined {
   // A fence device has no process.

@@ -42,6 +42,7 @@ class ExecutorHarness {
       monitorRetries: () => this.retries,
       checksMigration: () => false,
       currentMeta: () => undefined,
+      restartsInPlace: () => false,
       mayRestore: () => false,
       isConfigured: () => true,
       revisionsOf: () => '',

@@ -157,8 +157,8 @@ export class Checkers {
     // Unsafe recovery needs no fencing confirmation, so S2 is not checked for it. S1 still is.
     if (this.#design.shape !== 'unsafe')
       this.recovery.startCommanded(host.name, host.generation, subject, limit);
-    // A monitor that finds a virtual IP deleted adds it again where it was, without an order (rule 15).
-    if (run.attributes.CRM_meta_restore === 'true') return;
+    // A node puts back a virtual IP, or restarts what it owns, without an order (rule 15). S1 and S2 still apply.
+    if (run.attributes.CRM_meta_restore === 'true' || run.attributes.CRM_meta_in_place === 'true') return;
     // During a live migration the service and its dependencies stay active, so there is no order to check.
     if (!arrives && !promotes) this.#checkOrder(host, run);
     this.quorum.acts(host.name, `${run.operation} of ${run.resource}`, now);
