@@ -1,11 +1,14 @@
 import { rmSync, statSync } from 'node:fs';
-import { pathExists, SupervisedProcess } from '@holdfast/agent-sdk';
-import { writeRunFile } from '../processes/run-files.ts';
+import { type AgentError, ArgumentError, pathExists, SupervisedProcess } from '@holdfast/agent-sdk';
+import { readIfPresent, writeRunFile } from '../processes/run-files.ts';
 import type { AddressSet } from './address-set.ts';
 import { runFile, updateMarker } from './set-record.ts';
 
 /** A start within this time after a failed monitor is taken to be the recovery from that failure. */
 const RECOVERY_MS = 60_000;
+
+/** The content of the record of a loss that has banned the resource. */
+const BANNED = 'banned';
 
 /** The meta attribute that makes `validate-all` check the link too. */
 export const NEEDS_LINK = 'needs_link';
@@ -35,6 +38,28 @@ export function recordLoss(set: AddressSet): void {
   updateMarker(set, () => writeRunFile(runFile(set, 'lost'), ''));
 }
 
+/**
+ * Returns the error of a monitor that has found a link down. Its exit code bans the resource from this node at once,
+ * because a start here would fail as well. The stop that follows arranges for the end of that ban.
+ */
+export function linkLossError(set: AddressSet, problem: AgentError): AgentError {
+  const isBanned = set.context.intervalMs > 0 && isRetried(set);
+  updateMarker(set, () => writeRunFile(runFile(set, 'lost'), isBanned ? BANNED : ''));
+  return isBanned ? new ArgumentError(problem.message) : problem;
+}
+
+/** Called by a stop. Lifts the ban of `linkLossError` when the link returns. */
+export async function clearBanWhenLinkReturns(set: AddressSet): Promise<void> {
+  if (readIfPresent(runFile(set, 'lost')) !== BANNED) return;
+  recordLoss(set);
+  await clearFailureWhenLinkReturns(set, 'restart');
+}
+
+function isRetried({ context }: AddressSet, onFail = context.meta('on_fail')): boolean {
+  const isFinal = /^0+[a-z]*$/.test(context.meta('start_retry_interval') ?? '');
+  return context.nodeName !== undefined && !isFinal && (onFail ?? 'restart') === 'restart';
+}
+
 /** Returns whether this start follows `recordLoss`, and clears the record. */
 export function takeLoss(set: AddressSet): boolean {
   const marker = statSync(runFile(set, 'lost'), { throwIfNoEntry: false });
@@ -47,11 +72,10 @@ export function takeLoss(set: AddressSet): boolean {
  * A failed start bans the resource from this node. Lifts that ban when the link returns, unless the configuration asks
  * for a failure to stay.
  */
-export async function clearFailureWhenLinkReturns(set: AddressSet): Promise<void> {
+export async function clearFailureWhenLinkReturns(set: AddressSet, onFail?: string): Promise<void> {
   const { context } = set;
   const { instance, nodeName, environment } = context;
-  const isRetried = !/^0+[a-z]*$/.test(context.meta('start_retry_interval') ?? '');
-  if (nodeName === undefined || !isRetried || (context.meta('on_fail') ?? 'restart') !== 'restart') return;
+  if (nodeName === undefined || !isRetried(set, onFail)) return;
   const check = [process.execPath, process.argv[1] ?? '', 'validate-all'];
   const args = ['-c', CLEAR_FAILURE, 'sh', instance, nodeName, ...check];
   const env = {

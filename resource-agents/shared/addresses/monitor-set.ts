@@ -12,7 +12,7 @@ import {
   listInterfaces,
   pollInterfaces,
 } from './host-interfaces.ts';
-import { recordLoss } from './link-loss.ts';
+import { linkLossError, recordLoss } from './link-loss.ts';
 import {
   addedTest,
   forgetRecord,
@@ -120,8 +120,7 @@ async function requireUsable(set: AddressSet, held: readonly Held[]): Promise<vo
     nics.map((nic) => linkOf(nic, all)).find((each) => each instanceof AgentError),
   );
   if (problem === undefined) return;
-  if (isMonitor) recordLoss(set);
-  throw problem;
+  throw isMonitor ? linkLossError(set, problem) : problem;
 }
 
 /** Records the addresses that the resource has found on the host, so that a reload knows which ones to remove. */

@@ -12,6 +12,7 @@ import {
   replaceListing,
   withoutAddresses,
 } from './host-interfaces.ts';
+import { clearBanWhenLinkReturns } from './link-loss.ts';
 import { withoutConnections } from './reset-connections.ts';
 import { addedTest, readRecord, type SetRecord, withRecordedNics } from './set-record.ts';
 import { deleteAttempted } from './set-routing.ts';
@@ -42,6 +43,7 @@ export async function stopSet(set: AddressSet): Promise<void> {
   // The kernel has confirmed the removal, and the next node is waiting. Other entries for an address stay listed.
   replaceListing(set, remaining);
   completedStops.add(set.context);
+  await clearBanWhenLinkReturns(set);
 }
 
 /** Returns true if a stop has anything left to do. */
