@@ -140,7 +140,7 @@ export class RealTableCluster implements TableCluster {
     const faults: Record<Fault, () => unknown> = {
       'read-only-disk': () => hosts.stateDisk.turnReadOnly(),
       'hanging-disk': () => hosts.stateDisk.hang(),
-      'small-mtu': () => drop(...bothWays(`"${node}-link0" ip length > 1400`)),
+      'small-mtu': () => drop(...bothWays(`"${node}-link0" ip length > 1000`)),
       // Without ARP, the other direction would soon fail as well.
       'one-way-path': () => drop(`${path(node, peer)} ether type ip`),
       'lossy-path': () =>

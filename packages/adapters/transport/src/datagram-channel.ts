@@ -1,10 +1,19 @@
 import { MAX_COPY_BYTES } from '@holdfast/ports';
-import { type DatagramOffer, DatagramOpener, DatagramSealer } from './datagram-cipher.ts';
+import {
+  type DatagramOffer,
+  DatagramOpener,
+  DatagramSealer,
+  MAX_DATAGRAM_BYTES,
+  OVERHEAD_BYTES,
+} from './datagram-cipher.ts';
 import { type DatagramListeners, DatagramSender } from './datagram-sockets.ts';
 
-/** The first byte of a datagram's text: whether the sender asks for copies. */
+/** The first byte of a datagram's text: whether the sender asks for copies, or tests the MTU, or answers that test. */
 const PLAIN = 0;
 const ASKING = 1;
+const LARGE = 2;
+const LARGE_ARRIVED = 3;
+const SMALL_ARRIVED = 4;
 const NOTHING = new Uint8Array();
 /** The peer gets an empty datagram at every such check, so that it need not ask for one. */
 const GREET_EVERY = 10;
@@ -12,6 +21,11 @@ const GREET_EVERY = 10;
 const ASK_AFTER = 20;
 /** After this many, the port counts as closed, and the peer is asked only at every such check. */
 const BLOCKED_AFTER = 30;
+
+/** The MTU is tested once in so many checks, and at every greeting while a test is unanswered. */
+const TEST_MTU_EVERY = 30;
+/** The unanswered tests in a row after which the path counts as too narrow. */
+const LARGE_LOST_AFTER = 6;
 
 /** What a `DatagramChannel` needs from its link. */
 export interface DatagramChannelOwner {
@@ -22,6 +36,8 @@ export interface DatagramChannelOwner {
   readonly onPayload: (payload: Uint8Array) => void;
   /** Called when the peer offers datagrams, but they do not arrive or have stopped arriving. */
   readonly onBlocked: () => void;
+  /** Called when small datagrams get through, but large ones do not. */
+  readonly onLargeLost: () => void;
 }
 
 /**
@@ -39,6 +55,9 @@ export class DatagramChannel {
   readonly #peerKeys = new Map<string, () => void>();
   #sender: DatagramSender | undefined;
   #checks = 0;
+  #answersLarge = false;
+  /** The tests in a row of which only the small datagram has arrived. */
+  #unansweredLarge = 0;
   #quietChecks = ASK_AFTER;
   /** When the last datagram arrived; undefined if none has from the peer's current process. */
   receivedMs: number | undefined;
@@ -50,7 +69,7 @@ export class DatagramChannel {
   }
 
   offer(): DatagramOffer {
-    return { ...this.#sealer.offer, nextKey: this.#successor.offer.key };
+    return { ...this.#sealer.offer, nextKey: this.#successor.offer.key, answersLarge: true };
   }
 
   /** Whether the peer's version understands datagrams and tolerates copies. */
@@ -60,6 +79,11 @@ export class DatagramChannel {
 
   get isBlocked(): boolean {
     return this.isOffered && this.#quietChecks >= BLOCKED_AFTER;
+  }
+
+  /** Whether the path drops large packets. The cluster sends none, but its services may. */
+  get losesLarge(): boolean {
+    return this.#unansweredLarge > LARGE_LOST_AFTER;
   }
 
   /**
@@ -77,6 +101,7 @@ export class DatagramChannel {
     const newest = offers.findLastIndex(({ key }) => this.#peerKeys.has(key));
     for (const each of offers.slice(newest + 1)) this.#accept(each);
     this.#announcedKey = offer?.nextKey && own?.nextKey;
+    this.#answersLarge = offer?.answersLarge === true;
     return isKnown;
   }
 
@@ -115,7 +140,18 @@ export class DatagramChannel {
     const quiet = ++this.#quietChecks;
     if (quiet === BLOCKED_AFTER) this.#owner.onBlocked();
     if (quiet > ASK_AFTER && (quiet < BLOCKED_AFTER || quiet % BLOCKED_AFTER === 0)) this.ask();
-    if (++this.#checks % GREET_EVERY === 0) this.send(NOTHING, false);
+    if (++this.#checks % GREET_EVERY !== 0) return;
+    this.send(NOTHING, false);
+    if (this.#checks % TEST_MTU_EVERY === 0 || this.#unansweredLarge > 0) this.#testMtu();
+  }
+
+  #testMtu(): void {
+    const bytes = this.#answersLarge ? this.#sender?.fullSizeBytes() : undefined;
+    if (bytes === undefined) return;
+    const text = Buffer.alloc(Math.min(bytes, MAX_DATAGRAM_BYTES) - OVERHEAD_BYTES, LARGE);
+    this.#sender?.send(this.#sealer.seal(text));
+    // The peer's own datagrams show only that the other direction works, so a small test follows the large one.
+    this.#sender?.send(this.#sealer.seal(Uint8Array.of(LARGE)));
   }
 
   close(): void {
@@ -124,6 +160,7 @@ export class DatagramChannel {
     this.#sender = undefined;
     this.receivedMs = undefined;
     this.#quietChecks = ASK_AFTER;
+    this.#unansweredLarge = 0;
   }
 
   #accept(offer: DatagramOffer): void {
@@ -147,6 +184,13 @@ export class DatagramChannel {
   #receive(text: Buffer): void {
     this.receivedMs = performance.now();
     this.#quietChecks = 0;
+    if (text[0] === LARGE) {
+      this.#sender?.send(this.#sealer.seal(Uint8Array.of(text.length > 1 ? LARGE_ARRIVED : SMALL_ARRIVED)));
+      return;
+    }
+    if (text[0] === LARGE_ARRIVED) this.#unansweredLarge = -1;
+    if (text[0] === SMALL_ARRIVED && ++this.#unansweredLarge === LARGE_LOST_AFTER + 1)
+      this.#owner.onLargeLost();
     // Only an explicit request counts. If every datagram did, the two sides would never stop sending copies.
     // The peers of a busy node all find it late, so it waits until one has reason to send copies itself.
     if (text[0] === ASKING && (text.length > 1 || !this.#owner.isBusy())) this.askedMs = this.receivedMs;

@@ -15,8 +15,9 @@ const COUNTER_BYTES = 6;
 const HEADER_BYTES = ID_BYTES + COUNTER_BYTES;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** With IPv6 and UDP headers, this is still below the smallest MTU that IPv6 allows. */
-const MAX_DATAGRAM_BYTES = 1200;
+/** Only a test of the MTU comes near this. All other datagrams fit into the smallest MTU that IPv6 allows. */
+export const MAX_DATAGRAM_BYTES = 9000;
+export const OVERHEAD_BYTES = HEADER_BYTES + TAG_BYTES;
 /** A datagram that this many later ones have overtaken is dropped. */
 const WINDOW = 64;
 
@@ -28,13 +29,15 @@ export interface DatagramOffer {
   readonly next: number;
   /** The unused key to which the sender changes once this hello has arrived. Version 0.11.0 keeps one key. */
   readonly nextKey?: string;
+  /** Set if the sender of the hello answers tests of the MTU. Versions up to 0.12.0 do not. */
+  readonly answersLarge?: true;
 }
 
 /** Returns the offer in a hello, or undefined if there is no valid one. Versions up to 0.10.0 send none. */
 export function readOffer(value: unknown): DatagramOffer | undefined {
-  const { key, next, nextKey } = (value ?? {}) as Partial<Record<keyof DatagramOffer, unknown>>;
+  const { key, next, nextKey, answersLarge } = (value ?? {}) as Partial<Record<keyof DatagramOffer, unknown>>;
   if (!isKey(key) || typeof next !== 'number' || !Number.isSafeInteger(next) || next < 0) return undefined;
-  return isKey(nextKey) ? { key, next, nextKey } : { key, next };
+  return { key, next, ...(isKey(nextKey) && { nextKey }), ...(answersLarge === true && { answersLarge }) };
 }
 
 function isKey(value: unknown): value is string {

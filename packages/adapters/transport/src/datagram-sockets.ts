@@ -1,5 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
+import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { keyIdOf } from './datagram-cipher.ts';
 import { parseHostPort } from './peer-address.ts';
 
@@ -48,12 +50,28 @@ export class DatagramSender {
   readonly #source: string | undefined;
   #socket: Socket | undefined;
   #isConnected = false;
+  #nic: string | undefined;
   #openedMs = Number.NEGATIVE_INFINITY;
 
   constructor(address: string, source: string | undefined) {
     this.address = address;
     this.#source = source;
     this.#open();
+  }
+
+  /** Returns the size of a datagram that fills the MTU of the socket's interface, or undefined if that is unknown. */
+  fullSizeBytes(): number | undefined {
+    if (!this.#socket || !this.#isConnected) return undefined;
+    const { address, family } = this.#socket.address();
+    if (this.#nic === undefined) {
+      const all = Object.entries(networkInterfaces());
+      this.#nic = all.find(([, own]) => own?.some((each) => each.address === address))?.[0] ?? '';
+    }
+    try {
+      return Number(readFileSync(`/sys/class/net/${this.#nic}/mtu`, 'utf8')) - (family === 'IPv6' ? 48 : 28);
+    } catch {
+      return undefined;
+    }
   }
 
   /** Sends a datagram, or drops it if that is not possible now. */

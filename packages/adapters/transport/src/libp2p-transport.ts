@@ -96,6 +96,10 @@ export class Libp2pTransport implements Transport {
         const text = `no datagrams arrive from ${node} on link ${link}: open the link's UDP port`;
         this.#log('warn', 'datagrams-blocked', text, { node, link });
       },
+      onLargePacketsLost: ({ peer: { name: node }, link }) => {
+        const text = `large packets do not reach ${node} on link ${link}: check that the MTU is the same along the path`;
+        this.#log('warn', 'large-packets-lost', text, { node, link });
+      },
       onReconnect: ({ peer }) => this.#handlers?.onReconnect?.(peer.name),
       onChange: (link, reason) => this.#onChange(link, reason),
     });
@@ -121,6 +125,7 @@ export class Libp2pTransport implements Transport {
     });
     this.#node = node;
     this.#listeners = new LinkListeners(node.dialer, {
+      onSocket: (descriptor) => this.#options.limitSegments?.(descriptor),
       onListening: async (link, host, port) => {
         const problem = await this.#datagramListeners.listen(link, host, port);
         const text = `cannot receive datagrams on link ${link}: ${problem?.message}`;

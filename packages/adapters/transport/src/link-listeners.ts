@@ -3,7 +3,14 @@ import { parseHostPort, toMultiaddr } from './peer-address.ts';
 
 const RETRY_MS = 2000;
 
+/** Neither libp2p nor Node.js has a public way to a listening socket. */
+interface TcpListener {
+  readonly server?: { readonly _handle?: { readonly fd?: number } | null };
+}
+
 export interface ListenerEvents {
+  /** Called with the descriptor of each listening socket, at least once. */
+  readonly onSocket: (descriptor: number) => void;
   readonly onListening: (link: number, host: string, port: number) => Promise<void>;
   readonly onFailed: (address: string, problem: Error) => void;
 }
@@ -69,6 +76,10 @@ export class LinkListeners {
       return systemError(error as Error);
     }
     if (this.#stopped) return undefined;
+    for (const listener of this.#dialer.getListeners()) {
+      const descriptor = (listener as TcpListener).server?._handle?.fd;
+      if (descriptor !== undefined) this.#events.onSocket(descriptor);
+    }
     const { host, port } = parseHostPort(address);
     await this.#events.onListening(link, host, port || parseHostPort(this.addresses().at(-1)!).port);
     return undefined;

@@ -188,7 +188,7 @@ function lastReceivedMs(links: readonly PeerLink[], nowMs: number): number {
 }
 
 export function linkState(link: PeerLink): LinkState {
-  const { receivedMs, isBlocked } = link.datagrams;
+  const { receivedMs, isBlocked, losesLarge } = link.datagrams;
   return {
     peer: link.peer.name,
     link: link.link,
@@ -199,6 +199,7 @@ export function linkState(link: PeerLink): LinkState {
     reconnections: Math.max(0, link.connections - 1),
     ...(receivedMs === undefined ? {} : { datagramSilentMs: performance.now() - receivedMs }),
     ...(isBlocked ? { areDatagramsBlocked: true } : {}),
+    ...(losesLarge ? { losesLargePackets: true } : {}),
   };
 }
 

@@ -43,6 +43,7 @@ export interface PeerLinkOwner {
   readonly onFrame: (link: PeerLink, payload: Uint8Array) => void;
   readonly onDatagram: (link: PeerLink, payload: Uint8Array) => void;
   readonly onDatagramsBlocked: (link: PeerLink) => void;
+  readonly onLargePacketsLost: (link: PeerLink) => void;
   /** Called when the link has a new connection to the same process. */
   readonly onReconnect: (link: PeerLink) => void;
   readonly onChange: (link: PeerLink, reason: Error | undefined) => void;
@@ -99,6 +100,7 @@ export class PeerLink {
       isBusy: owner.isBusy,
       onPayload: (payload) => owner.onDatagram(this, payload),
       onBlocked: () => owner.onDatagramsBlocked(this),
+      onLargeLost: () => owner.onLargePacketsLost(this),
     });
     const { redialMinMs, redialMaxMs, knockMinMs, knockMaxMs } = owner.timing;
     this.#backOff = owner.dials(peer)

@@ -4,6 +4,8 @@ import type { Identity } from './identity.ts';
 
 /** Transport settings. All times are in milliseconds. */
 export interface TransportOptions {
+  /** Limits the TCP segments of a listening socket, and so of both directions of its connections. @default no limit */
+  readonly limitSegments?: (descriptor: number) => void;
   readonly identity: Identity;
   /** One local `host:port` per link, by link number. Empty for a joiner, which only dials and does not listen. */
   readonly listen: readonly string[];

@@ -26,6 +26,7 @@ vi.mock('../src/datagram-sockets.ts', () => ({
       network.sent.push(datagram);
       if (!network.blocked.has(this.address)) network.receivers.get(keyIdOf(datagram))?.(datagram);
     }
+    fullSizeBytes() {}
     close() {}
   },
 }));
@@ -45,6 +46,7 @@ function side(name: string) {
     isBusy: () => false,
     onPayload: (payload) => received.push(Buffer.from(payload).toString()),
     onBlocked,
+    onLargeLost: () => undefined,
   });
   return { name, channel, received, onBlocked };
 }

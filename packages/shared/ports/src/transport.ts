@@ -36,6 +36,8 @@ export interface LinkState {
   readonly datagramSilentMs?: number;
   /** Set if the peer sends datagrams, but they do not arrive. */
   readonly areDatagramsBlocked?: true;
+  /** Set if small datagrams reach the peer, but those that fill the MTU of this host do not. */
+  readonly losesLargePackets?: true;
 }
 
 /** Callbacks for transport events. They must not throw. */

@@ -196,6 +196,8 @@ export interface MachineFacts {
   readonly unrecordedAddresses?: readonly string[];
   /** The nodes whose datagrams do not arrive on some link; absent before version 0.11.0. */
   readonly noDatagramsFrom?: readonly string[];
+  /** The peers that small packets of this node reach, but not those that fill its MTU. Absent before 0.13.0. */
+  readonly noLargePacketsTo?: readonly string[];
   /** The state of the secrets that the configuration refers to; absent unless requested, and before version 0.10.0. */
   readonly secrets?: SecretsReport;
   /** The report of a database's agent on the host's data; absent unless requested, and before version 0.11.0. */

@@ -5,6 +5,7 @@ export { isExecutable } from './is-executable.ts';
 export {
   type FilterInstruction,
   interfaceIndex,
+  limitSegments,
   loadSocketCalls,
   RawSocket,
   SocketError,

@@ -143,3 +143,14 @@ function call(name: Name, ...values: readonly Value[]): number {
   if (result < 0) throw new SocketError(name);
   return result;
 }
+
+const IPPROTO_TCP = 6;
+const TCP_MAXSEG = 2;
+/** With the headers of TCP and IPv6, this is below the smallest MTU that IPv6 allows. */
+const SEGMENT_BYTES = 1200;
+
+/** Keeps the connections of a listening socket from using large packets in either direction. @throws SocketError */
+export function limitSegments(descriptor: number): void {
+  const value = Buffer.from(Int32Array.of(SEGMENT_BYTES).buffer);
+  call('setsockopt', descriptor, IPPROTO_TCP, TCP_MAXSEG, value, value.length);
+}

@@ -31,6 +31,7 @@ export function checkCluster(input: CheckInput): Finding[] {
     checkLinks,
     checkLossyLinks,
     checkDatagrams,
+    checkMtu,
     checkSharedNetworks,
     checkVersions,
     checkClocks,
@@ -157,6 +158,19 @@ function checkDatagrams({ machines: { machines } }: CheckInput): Finding[] {
         `${machine.node} receives no datagrams from ${listOf(machine.noDatagramsFrom ?? [])}: ` +
         'a stuck TCP connection can get a healthy node fenced',
       action: `open UDP port 7420 on every link${firewallAdvice([machine])}`,
+    }));
+}
+
+function checkMtu({ machines: { machines } }: CheckInput): Finding[] {
+  return machines
+    .filter(({ noLargePacketsTo = [] }) => noLargePacketsTo.length > 0)
+    .map(({ node, noLargePacketsTo = [] }) => ({
+      level: 'advice',
+      subject: 'links',
+      text:
+        `large packets from ${node} do not reach ${listOf(noLargePacketsTo)}: ` +
+        'the cluster sends none, but the connections of its services may hang',
+      action: 'set the same MTU on the hosts and along the path',
     }));
 }
 

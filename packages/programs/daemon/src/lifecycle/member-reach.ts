@@ -57,6 +57,11 @@ export function peersWithoutDatagrams(links: readonly LinkState[]): string[] {
   return linkedPeers(links.filter(({ areDatagramsBlocked }) => areDatagramsBlocked));
 }
 
+/** Returns the peers that have a connected link on which large packets do not reach them. */
+export function peersBehindSmallMtu(links: readonly LinkState[]): string[] {
+  return linkedPeers(links.filter(({ losesLargePackets }) => losesLargePackets));
+}
+
 /** Returns the nodes that are asked about this node's identity: those that monitor it, and those being searched. */
 export function identityWitnesses(members: readonly TransportPeer[]): TransportPeer[] {
   return members.filter(({ contact }) => contact !== 'passive');

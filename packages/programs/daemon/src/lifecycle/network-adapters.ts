@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs';
+import { limitSegments } from '@holdfast/executor/host';
 import { HoldfastError } from '@holdfast/model';
 import { type IdentityStanding, JOIN_PROTOCOL, STANDING_PROTOCOL } from '@holdfast/protocol';
 import {
@@ -62,6 +63,14 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
         listen,
         topics: listen.length > 0 ? gossipTopics : [],
         joinerProtocols: [JOIN_PROTOCOL, STANDING_PROTOCOL],
+        limitSegments: (descriptor) => {
+          try {
+            limitSegments(descriptor);
+          } catch (error) {
+            const text = `cannot limit the size of TCP segments: ${(error as Error).message}`;
+            logger.log({ level: 'warn', event: 'segments-unlimited', message: text, fields: {} });
+          }
+        },
         logger,
       }),
     queryIdentity: async (identity, peers, timeoutMs = IDENTITY_QUERY_TIMEOUT_MS) => {

@@ -42,7 +42,7 @@ import { FILES_PROTOCOL } from '../readiness/same-files.ts';
 import { checkSecrets } from '../secrets/check-secrets.ts';
 import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
 import type { MemberAdapters } from './member-adapters.ts';
-import { peersWithoutDatagrams } from './member-reach.ts';
+import { peersBehindSmallMtu, peersWithoutDatagrams } from './member-reach.ts';
 import type { RequestRelay } from './request-relay.ts';
 
 export interface PeerRequestsOptions {
@@ -204,6 +204,7 @@ export class PeerRequests {
       ...machineFacts(configuration),
       ...(unrecordedAddresses && { unrecordedAddresses }),
       noDatagramsFrom: peersWithoutDatagrams(transport.links()),
+      noLargePacketsTo: peersBehindSmallMtu(transport.links()),
       lossyLinks: linkQuality().flatMap(({ peer, link, state }) => (state === 'lossy' ? { peer, link } : [])),
       missing,
       ...(redisRisks.length > 0 && { redisRisks }),

@@ -117,6 +117,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     ...uptimeIn(more.uptime),
     ...selinuxIn(more.selinux),
     ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
+    ...(isStringArray(more.noLargePacketsTo) && { noLargePacketsTo: more.noLargePacketsTo }),
     ...(isStringArray(more.noDatagramsFrom) && { noDatagramsFrom: more.noDatagramsFrom }),
     ...(isStringArray(more.unrecordedAddresses) &&
       more.unrecordedAddresses.every(isHostAndPort) && { unrecordedAddresses: more.unrecordedAddresses }),
