@@ -16,7 +16,8 @@ export const NEEDS_LINK = 'needs_link';
 /**
  * Waits until the addresses can be added, and then clears the failures of resource `$1` on node `$2`. The further arguments
  * are the agent's check, which exits with 2 until then. It starts Node.js, so it runs only once the interfaces have
- * changed and then stayed the same for a second. The cluster may be without a leader, so the cleanup is repeated.
+ * changed and then stayed the same for a second. The cluster may be without a leader, so the cleanup is repeated
+ * for a week, unless the resource or the cluster has been removed.
  */
 const CLEAR_FAILURE = `
 resource=$1 node=$2; shift 2
@@ -28,8 +29,9 @@ while sleep 1; do
     if [ $? = 2 ]; then checked=yes; else sleep 10; fi
   fi
 done
-for pause in 1 2 4 8 15 30 60 120; do
-  crm_resource --cleanup --force --resource "$resource" --node "$node" && break
+for pause in 1 2 4 8 15 $(yes 30 | head -n 20000); do
+  crm_resource --cleanup --force --resource "$resource" --node "$node"
+  case $? in 0 | 105 | 127) break ;; esac
   sleep $pause
 done`;
 

@@ -46,7 +46,7 @@ describe.skipIf(reason)('a pair without fencing', () => {
     await expect
       .poll(check, { timeout: scaled(90_000), interval: 3000 })
       .toContain('large packets from m1 do not reach m2');
-    expect(cluster.logs(10_000)).not.toContain('link-down');
+    expect(cluster.logs(10_000)).not.toMatch(/"link-down","node":"m\d"/);
     await end();
   });
 

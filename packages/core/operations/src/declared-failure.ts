@@ -7,6 +7,8 @@ import type { Job, ResourceSlot } from './resource-slot.ts';
 /** The operation and reason that Pacemaker records (`fail_lrm_resource`), which monitoring scripts look for. */
 const OPERATION = 'asyncmon';
 const REASON = 'Simulated failure';
+/** In place of who has declared a failure: the instance has stopped for a restart in place, and did not start again. */
+export const INTERRUPTED = 'a restart without quorum has left it stopped';
 
 /**
  * Builds the record of a manually declared failure, as if an unscheduled monitor had returned an error.
@@ -29,7 +31,7 @@ export function declaredFailure(
     opStatus: OP_STATUS.done,
     execTimeMs: 0,
     queueTimeMs: 0,
-    exitReason: by === '' ? REASON : `${REASON}, declared by ${by}`,
+    exitReason: by === INTERRUPTED ? by : `${REASON}${by && `, declared by ${by}`}`,
   };
   return { job, executed, result };
 }
@@ -43,6 +45,7 @@ export function declarer({ origin }: { readonly origin: string }): string {
 export function declaredFailureIn({ id, operations }: ResourceHistory, node: string): string | undefined {
   const last = operations.at(-1);
   if (last?.operation !== OPERATION) return undefined;
+  if (last.exitReason === INTERRUPTED) return `${id} on ${node} has failed: ${INTERRUPTED}`;
   const by = last.exitReason?.slice(REASON.length).replace(/^, declared/, '') || ' by crm_resource --fail';
   return `${id} on ${node} was declared failed${by}`;
 }

@@ -5,7 +5,7 @@ import { BrokenAgentRecovery, withBrokenAgent } from './broken-agent-recovery.ts
 import { ChangeLog } from './change-log.ts';
 import { CommandIntake } from './command-intake.ts';
 import { localJob, localStopJob, makeJob, restartStepJob } from './command-job.ts';
-import { declaredFailure } from './declared-failure.ts';
+import { declaredFailure, INTERRUPTED } from './declared-failure.ts';
 import { agentResultOf, runDevice } from './device-operations.ts';
 import { FailureCounter } from './failure-counter.ts';
 import { FollowUpRuns } from './follow-up-runs.ts';
@@ -142,14 +142,18 @@ export class OperationExecutor {
   declareFailed(resource: string, by: string, nowMs: number, wallMs: number): boolean {
     const slot = this.slots.get(resource) ?? this.slots.get(ownershipSubject(resource).resource);
     if (!slot || slot.activeSince === 0) return false;
-    const wallSeconds = Math.floor(wallMs / 1000);
-    const { name } = this.#facts;
-    const { job, executed, result } = declaredFailure(slot, name, ++this.lastCallId, wallSeconds, by);
-    slot.history.record(executed, result, wallSeconds);
-    this.changes.changed(slot.id);
-    this.changes.unsolicited = true;
+    const { job, result } = this.#recordFailure(slot, by, wallMs);
     this.#failures.count(slot, job, result, { nowMs, wallMs });
     return true;
+  }
+
+  #recordFailure(slot: ResourceSlot, by: string, wallMs: number): ReturnType<typeof declaredFailure> {
+    const wallSeconds = Math.floor(wallMs / 1000);
+    const failure = declaredFailure(slot, this.#facts.name, ++this.lastCallId, wallSeconds, by);
+    slot.history.record(failure.executed, failure.result, wallSeconds);
+    this.changes.changed(slot.id);
+    this.changes.unsolicited = true;
+    return failure;
   }
 
   /** Clears the failures of an instance, so that it is probed and tried again. */
@@ -221,13 +225,19 @@ export class OperationExecutor {
       slot.idle && slot.isRestarting && slot.isKept,
       'only a kept instance is restarted in place (rule 15)',
     );
+    slot.interruption ??= 'unrecorded';
     this.#start(slot, restartStepJob(slot, action, onEnd), wallMs);
   }
 
-  /** Lets the monitors of an instance run again after a restart in place. */
-  endRestart(slot: ResourceSlot, nowMs: number): void {
+  /** Lets the monitors run again after a restart in place. An instance that it has left stopped counts as failed. */
+  endRestart(slot: ResourceSlot, nowMs: number, wallMs: number): void {
     slot.isRestarting = false;
-    if (this.slots.get(slot.id) === slot) this.#recurring.reschedule(slot, nowMs);
+    if (this.slots.get(slot.id) !== slot) return;
+    if (slot.interruption && !slot.needsRestart && !slot.isGivenUp) {
+      this.#recordFailure(slot, INTERRUPTED, wallMs);
+      slot.interruption = 'recorded';
+    }
+    this.#recurring.reschedule(slot, nowMs);
   }
 
   /**
@@ -329,7 +339,10 @@ export class OperationExecutor {
     this.#runs.set(runId, slot);
     if (STARTING.has(job.operation)) slot.activeSince = slot.activeSince || ++this.#activations;
     const isOrderedStart = job.token !== null && /^(start|migrate_from)$/.test(job.operation);
-    if (isOrderedStart) slot.isGivenUp = slot.queue.some(({ operation }) => GIVING_UP.has(operation));
+    if (isOrderedStart) {
+      slot.isGivenUp = slot.queue.some(({ operation }) => GIVING_UP.has(operation));
+      slot.interruption = undefined;
+    }
     // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.
     if (job.intervalMs === 0 && job.operation !== 'notify' && !job.onRestartStep) {
       slot.history.recordPending(this.#executed(slot, slot.running, OP_STATUS.pending));
@@ -386,7 +399,7 @@ export class OperationExecutor {
       return;
     }
     if (job.onRestartStep) {
-      job.onRestartStep(this.#finishRestartStep(slot, running, reported, nowMs, wallSeconds));
+      job.onRestartStep(this.#finishRestartStep(slot, running, reported, nowMs, wallMs));
       return;
     }
     if (this.slots.isStopOfOtherName(slot, job, reported)) {
@@ -476,26 +489,35 @@ export class OperationExecutor {
       recurring.reported = { rcCode: result.rcCode, opStatus: result.opStatus };
   }
 
-  /** Records only the start that ends a failure, so that a leader does not recover the instance a second time. */
+  /** Records a failed stop, and the start that ends a failure, so that a leader does not recover the instance again. */
   #finishRestartStep(
     slot: ResourceSlot,
     running: NonNullable<ResourceSlot['running']>,
     result: AgentResult,
     nowMs: number,
-    wallSeconds: number,
+    wallMs: number,
   ): boolean {
     const { job, runId } = running;
     this.#cancelling.delete(runId);
     logOperation(this.#outbox, { resource: slot.id, node: this.#facts.name, job, result });
-    if (result.unknown && job.operation === 'start') slot.hasStuckStart = true;
+    const isStart = job.operation === 'start';
+    if (result.unknown && isStart) slot.hasStuckStart = true;
     const isDone = !hasFailed(result.opStatus, result.rcCode, OCF.ok) && result.opStatus === OP_STATUS.done;
-    if (!isDone || job.operation !== 'start' || !slot.hasFailedMonitor) return isDone;
-    this.#failures.observe(slot, job, result, nowMs);
-    slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
-    slot.rerunFailedMonitors();
+    const isRecorded = isStart ? isDone && slot.needsRestart : !isDone;
+    if (isStart && isDone) slot.interruption = undefined;
+    if (!isRecorded) return isDone;
+    slot.history.record(this.#executed(slot, running, result.opStatus), result, Math.floor(wallMs / 1000));
+    if (isStart) {
+      this.#failures.observe(slot, job, result, nowMs);
+      slot.rerunFailedMonitors();
+    } else {
+      // The state of the instance is unknown, so only a leader may act on it.
+      slot.isGivenUp = true;
+      this.#failures.count(slot, job, result, { nowMs, wallMs });
+    }
     this.changes.changed(slot.id);
     this.changes.unsolicited = true;
-    return true;
+    return isDone;
   }
 
   /**

@@ -96,6 +96,8 @@ export class ResourceSlot {
   isGivenUp = false;
   /** Whether the instance is part of a restart in place. Its monitors wait, and any other operation ends that. */
   isRestarting = false;
+  /** Set from the stop of a restart in place until a start succeeds. `recorded` once the history shows a failure. */
+  interruption: 'unrecorded' | 'recorded' | undefined;
   /** Whether an earlier incarnation left the instance, and this one has no result for it yet. */
   isInherited = false;
   /** Whether the instance found here had another resource name and has stopped. A running monitor is then void. */
@@ -255,6 +257,11 @@ export class ResourceSlot {
   /** Whether no report of this node can have released the instance, and no start of it may still be in progress. */
   get isKept(): boolean {
     return this.instance !== undefined && this.activeSince > 0 && !this.isGivenUp && !this.hasStuckStart;
+  }
+
+  /** Whether the history shows a failure that a restart in place would repair. */
+  get needsRestart(): boolean {
+    return this.interruption === 'recorded' || this.hasFailedMonitor;
   }
 
   get hasFailedMonitor(): boolean {

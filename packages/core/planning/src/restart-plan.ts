@@ -17,7 +17,8 @@ const ANYTHING = {
 
 /**
  * Returns the stops and starts, in their order, with which the policy engine would restart a failed instance and its
- * dependents on this node (rule 15). Returns none if it would do anything else to them, as for `on-fail=block`.
+ * dependents on this node (rule 15). Returns none if it would do anything else to them, as for `on-fail=block`,
+ * or if something that they are ordered after does not run here.
  */
 export function planRestart(context: ReadOnlyNode, records: OwnRecords, failed: string): GraphAction[] {
   const { replica, options } = context;
@@ -28,8 +29,16 @@ export function planRestart(context: ReadOnlyNode, records: OwnRecords, failed: 
   );
   const families = new ResourceFamilies({ ...definitions, constraints: orders });
   const family = families.of(failed);
+  const bans = definitions.constraints.filter(
+    (each) =>
+      each.kind === 'location' &&
+      each.node === options.name &&
+      /^-inf/i.test(each.score ?? '') &&
+      families.of(each.resource ?? '') === family,
+  );
   const constraints: Constraint[] = [
     ...orders.filter(({ id }) => families.ofConstraint(id) === family),
+    ...bans,
     { ...ANYTHING, node: options.name },
   ];
   const configuration = {
@@ -70,7 +79,17 @@ export function planRestart(context: ReadOnlyNode, records: OwnRecords, failed: 
   const changesRole = actions.some(({ id, operation }) => following.has(id) && operation === 'promote');
   const isPlain =
     !changesRole && steps.every(({ operation }) => operation === 'stop' || operation === 'start');
-  return isPlain && restarted.includes(failed) ? steps : [];
+  return isPlain && restarted.includes(failed) && !lacksDependency(ordered, steps) ? steps : [];
+}
+
+/** Returns true if one of the steps would have to wait for a start or a promotion that is not among them. */
+function lacksDependency(ordered: ActionGraph['synapses'], steps: readonly GraphAction[]): boolean {
+  const unmet = new Set<number>();
+  for (const { action, inputs } of ordered) {
+    const activates = action.kind === 'resource' && /^(start|promote)$/.test(action.operation);
+    if ((activates && !steps.includes(action)) || inputs.some((id) => unmet.has(id))) unmet.add(action.id);
+  }
+  return steps.some(({ id }) => unmet.has(id));
 }
 
 function isOf({ kind, operation, resource }: GraphAction, wanted: string, id: string): boolean {

@@ -49,7 +49,7 @@ export class InPlaceRestart {
     const { timers, timing } = this.#context;
     // The oldest instance comes first, because its restart may include the others.
     const failed = [...this.#operations.slots.all()]
-      .filter((slot) => slot.hasFailedMonitor && !slot.isRestarting && slot.idle)
+      .filter((slot) => slot.needsRestart && !slot.isRestarting && slot.idle)
       .sort((a, b) => a.activeSince - b.activeSince);
     // A majority is about to have a leader, which also knows the other nodes.
     if (
@@ -103,7 +103,7 @@ export class InPlaceRestart {
       this.#permission.restartRefused(each.id) === null;
     if (!action || !slot || restart.state === 'failed' || ![...restart.slots.values()].every(isIntact)) {
       this.#restarts.delete(restart);
-      for (const each of restart.slots.values()) this.#operations.endRestart(each, nowMs);
+      for (const each of restart.slots.values()) this.#operations.endRestart(each, nowMs, wallMs);
       return;
     }
     // A monitor that has begun earlier is still running.
