@@ -11,6 +11,7 @@ import {
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { neverPromotedOf, refreshNeverPromoted } from '../../shared/database/never-promoted.ts';
 import { directoryState, isBeingCreated } from '../../shared/database/new-database.ts';
+import { identityOf } from '../../shared/database/server-programs.ts';
 import { finishSetAside, setAside } from '../../shared/database/set-aside.ts';
 import { LONG_RECOVERY_MS } from '../../shared/database/slow-servers.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
@@ -36,12 +37,18 @@ import {
   mayRestoreLostWal,
   walPastFork,
 } from './lost-wal.ts';
+import { isStartedAtBoot, isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-standby.ts';
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
 import { recoverySettings, unfinishedRecoveryReason } from './recovery-target.ts';
 import { checkRebuild, PostponedError } from './rehearsal-facts.ts';
-import { missingOnPrimary, prepareForRewind, requireRewindPrivileges } from './remote-primary.ts';
+import {
+  missingOnPrimary,
+  prepareForRewind,
+  replicationError,
+  requireRewindPrivileges,
+} from './remote-primary.ts';
 import {
   dropHalfRewound,
   isHalfRewound,
@@ -52,6 +59,7 @@ import {
 } from './rewind.ts';
 import { damageInLog, endOfServerLog } from './server-log.ts';
 import { becomeStandby, isStandby, readServerStatus } from './server-status.ts';
+import { isManaged, writePassword } from './shared-configuration.ts';
 import { answersQueries, logOf, startServer } from './start-server.ts';
 import { clearWaiting, offerStoppedPrimary } from './stopped-primary.ts';
 import { finishArchiving } from './wal-archive.ts';
@@ -65,6 +73,7 @@ const RESUME_MS = 30_000;
 /** Number of attempts before a failure is reported to the cluster. */
 const ATTEMPTS = 3;
 const RETRY_MS = 5000;
+const ROLE_WAIT_MS = 1000;
 /** The longest pause of a repair that waits for another node. Each attempt scans the WAL. */
 const POSTPONED_MS = 30_000;
 const LOST_COMMITS =
@@ -217,6 +226,7 @@ async function nextStep(
     await checkRebuild(context, view, 'unfinished');
   const dropped = dropHalfRewound(context);
   if (dropped) await noteInHistory(context, `moved the partly rewound data directory to ${dropped}`);
+  if (isManaged(context)) await takeOverHost(context, view);
   if (directoryState(pgdata) !== 'database') return fillDirectory(context, view);
   const obstacle = await startObstacle(context, view);
   if (obstacle !== undefined) {
@@ -247,6 +257,18 @@ async function nextStep(
   return (await stepIfAhead(context, view)) ?? startStandby(context, view);
 }
 
+/** Prepares a host that may be newly installed, and moves the unused database of its package aside. */
+async function takeOverHost(context: Context, { record }: ClusterView): Promise<void> {
+  const { pgdata } = context.parameters;
+  const { uid = process.getuid?.() ?? 0, gid = process.getgid?.() ?? 0 } = await identityOf(context);
+  await writePassword(context, { uid, gid });
+  if (startFile(context) !== undefined && isStartedAtBoot(context)) await takeFromSystemd(context);
+  if (!record?.since || directoryState(pgdata) !== 'database' || missingFilesReason(pgdata)) return;
+  if ((await readControl(context)).system in record.since || !(await isUnused(context))) return;
+  await stopPostgres(context, STOP_TIMEOUT_MS);
+  await noteInHistory(context, `moved the unused database of a new installation to ${setAside(pgdata)}`);
+}
+
 /** Builds a replica in a directory that holds no database. */
 async function fillDirectory(context: Context, view: ClusterView): Promise<Step> {
   const { pgdata } = context.parameters;
@@ -261,8 +283,12 @@ async function fillDirectory(context: Context, view: ClusterView): Promise<Step>
     await checkRebuild(context, view, 'unfinished');
     await noteInHistory(context, `moved the unfinished data directory to ${setAside(pgdata)}`);
   }
+  const connection = connectionTo(context, view, primary.node);
+  // The primary's first monitor creates the role.
+  const refusal = isManaged(context) ? await replicationError(context, connection) : undefined;
+  if (refusal !== undefined) return waiting(refusal, ROLE_WAIT_MS);
   await board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
-  await createReplica(context, connectionTo(context, view, primary.node));
+  await createReplica(context, connection);
   markAsStandby(context);
   return { kind: 'again' };
 }

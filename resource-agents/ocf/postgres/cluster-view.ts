@@ -8,6 +8,7 @@ import { type Context, hostOf, ownNode } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
 import { isRestorePending } from './restored-replica.ts';
 import { localEndpoint, positionOf, type ServerStatus } from './server-status.ts';
+import { sharedWarnings } from './shared-configuration.ts';
 import { isMemberSlot, memberSlotsOnDisk, slotName } from './slot-names.ts';
 import { switchoverFacts } from './switchover-facts.ts';
 import { voidingSettings } from './voiding-settings.ts';
@@ -39,6 +40,8 @@ const SIGNIFICANT_FIELDS = [
   'accessRules',
   'wantsCheckpoint',
   'archiving',
+  'lastBackupAtMs',
+  'notes',
 ] as const;
 
 /** TCP keepalives in seconds. A dead node does not close its connections, so a base backup would hang. */
@@ -118,7 +121,7 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
   const voiding = voidingSettings(context, facts.recovery ? { ...facts, commits: [] } : facts);
   const paused = facts.paused ? 'WAL replay is paused' : undefined;
   const missing = missingFilesReason(context.parameters.pgdata);
-  const warnings = warningsOf(facts);
+  const warnings = [...warningsOf(facts), ...sharedWarnings(context)];
   const warning = [missing ?? pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)]
     .flat()
     .join('; ');

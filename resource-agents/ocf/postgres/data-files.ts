@@ -22,6 +22,7 @@ export interface ControlData {
   readonly timeline: number;
   readonly system: string;
   readonly segment: string;
+  readonly nextOid: number;
 }
 
 /** Reads the control file of a data directory. @throws AgentError if it is unreadable */
@@ -44,6 +45,7 @@ export async function readControl(
     ),
     system: value('Database system identifier'),
     segment: value('Bytes per WAL segment'),
+    nextOid: Number(value("Latest checkpoint's NextOID") || Number.POSITIVE_INFINITY),
   };
 }
 

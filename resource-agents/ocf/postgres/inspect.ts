@@ -7,6 +7,7 @@ import { runAsServerUser } from '../../shared/database/server-programs.ts';
 import { versionNotes } from '../../shared/database/tested-versions.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readControl, scanWal } from './data-files.ts';
+import { isStartedAtBoot } from './packaged-cluster.ts';
 import type { Context } from './parameters.ts';
 import { unfinishedRecoveryReason } from './recovery-target.ts';
 import { inspectedFacts } from './rehearsal-facts.ts';
@@ -54,7 +55,10 @@ export async function hazardsOf(context: Context, facts?: ServerStatus): Promise
           `fsync and synchronous_commit are unknown: ${message}`,
         ]),
   ]);
-  return [...settings, ...units];
+  return [
+    ...settings,
+    ...units.filter((each) => isStartedAtBoot(context) || !each.includes(' postgresql.service ')),
+  ];
 }
 
 /** Lists the hazards in the configuration files and in `options`. @throws AgentError if they cannot be read */

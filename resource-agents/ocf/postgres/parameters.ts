@@ -63,8 +63,31 @@ export const PARAMETERS = {
       'The role used for streaming replication, base backups and pg_rewind: a superuser, or a role with ' +
       'REPLICATION that may execute the functions that pg_rewind requires. pg_hba.conf must allow it to connect ' +
       'from every node, both for replication and to the database postgres. A password is read from the .pgpass ' +
-      'file of the system user.',
+      'file of the system user. With replication_password, the agent sets up all of this.',
     default: 'postgres',
+    reloadable: true,
+  }),
+  replication_password: parameter.string({
+    text: 'Password of the replication user',
+    longText:
+      'If this is set, the agent creates replication_user with this password, and maintains a section of ' +
+      'postgresql.conf, pg_hba.conf and .pgpass on every node. Default: those files are left to you.',
+    reloadable: true,
+  }),
+  settings: parameter.string({
+    text: 'Server settings for all nodes',
+    longText:
+      'Settings in the form NAME=VALUE, separated by semicolons, such as "work_mem=16MB; timezone=\'UTC\'". ' +
+      'They require replication_password. Change them with holdfast db settings.',
+    default: '',
+    reloadable: true,
+  }),
+  hba: parameter.string({
+    text: 'Client authentication rules for all nodes',
+    longText:
+      'Lines of pg_hba.conf, separated by semicolons. They precede the lines of each node. They require ' +
+      'replication_password. Change them with holdfast db access.',
+    default: '',
     reloadable: true,
   }),
   conninfo: parameter.string({

@@ -33,7 +33,10 @@ import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
 import { recoverySettings } from './recovery-target.ts';
 import { rehearseIfDue } from './rehearsal-facts.ts';
 import { honorReinitRequest } from './reinit.ts';
+import { ensureReplicationRole } from './roles.ts';
 import { becomeStandby, isStandby, readServerStatus, refusalIn, type ServerStatus } from './server-status.ts';
+import { setup } from './setup.ts';
+import { applyShared } from './shared-configuration.ts';
 import { stopPrimary } from './stop-primary.ts';
 import { cleanShutdownOf, wakeStoppedPrimary } from './stopped-primary.ts';
 import { noteArchiveGap } from './wal-archive.ts';
@@ -111,6 +114,7 @@ export const postgres = defineAgent({
     if (context.operation !== 'monitor') return isStandby(context) ? 'running' : 'promoted';
     const facts = await statusOrFailure(context);
     if (typeof facts === 'string') {
+      if (isRecurring(context)) await applyShared(context, false);
       if (isRecurring(context)) await reportUnverified(context, facts);
       return isStandby(context) ? 'running' : 'promoted';
     }
@@ -130,6 +134,8 @@ export const postgres = defineAgent({
   },
 
   inspect,
+
+  actions: { setup },
 
   // The monitors restart with the new parameters, and apply them.
   reload: async (context) => saveParameters(context),
@@ -225,6 +231,9 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | string>
 
 async function reconcile(context: Context, facts: ServerStatus, idle: IdleServer): Promise<void> {
   const view = await readClusterView(context);
+  // Without a primary, a promotion is waiting for this monitor's report.
+  if (!facts.recovery || view.primary) await applyShared(context, true);
+  await bestEffort(context, () => ensureReplicationRole(context, view, facts));
   const need = await (facts.recovery
     ? reconcileStandby(context, view, facts)
     : reconcilePrimary(context, view, facts));

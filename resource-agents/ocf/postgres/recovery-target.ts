@@ -1,14 +1,11 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { unlessAbsent } from '@holdfast/agent-sdk';
-import { configurationFile } from '../../shared/database/server-paths.ts';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { AUTO_CONF } from './auto-conf.ts';
+import { mainFile, settingsIn } from './configuration-files.ts';
 import { readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
 
 const TARGETS = ['', '_lsn', '_name', '_time', '_xid'].map((kind) => `recovery_target${kind}`);
-/** PostgreSQL's own limit for nested files. */
-const MAX_INCLUDE_DEPTH = 10;
 
 /**
  * Returns the settings for a standby that has no upstream yet and can be rewound. They are written to
@@ -56,28 +53,4 @@ export async function unfinishedRecoveryReason(context: Context): Promise<string
     `the recovery to ${target} is not finished: stop the resource, start the server by hand, ` +
     'run SELECT pg_wal_replay_resume() at the target, and stop the server; or remove that setting'
   );
-}
-
-function mainFile(context: Context): string {
-  return configurationFile(context) ?? join(context.parameters.pgdata, 'postgresql.conf');
-}
-
-/** Lists the settings of a file and of those that it includes, in order. `postgres -C` cannot show an overridden one. */
-function settingsIn(file: string, depth = 0): (readonly [name: string, value: string])[] {
-  const text = depth > MAX_INCLUDE_DEPTH ? '' : (unlessAbsent(() => readFileSync(file, 'utf8')) ?? '');
-  const lines = text.matchAll(/^[ \t]*([\w.]+)[ \t]*=?[ \t]*(?:'((?:[^'\n]|'')*)'|([^\s#]+))/gm);
-  return [...lines].flatMap(([, written = '', quoted, bare = '']) => {
-    const name = written.toLowerCase();
-    const value = quoted ?? bare;
-    if (!/^include(_if_exists|_dir)?$/.test(name)) return [[name, value] as const];
-    const path = resolve(dirname(file), value);
-    const files = name === 'include_dir' ? configurationFilesIn(path) : [path];
-    return files.flatMap((each) => settingsIn(each, depth + 1));
-  });
-}
-
-function configurationFilesIn(directory: string): string[] {
-  const entries = unlessAbsent(() => readdirSync(directory, { withFileTypes: true })) ?? [];
-  const files = entries.filter((entry) => !entry.isDirectory() && /^[^.].*\.conf$/.test(entry.name));
-  return files.map(({ name }) => join(directory, name)).sort();
 }

@@ -16,16 +16,18 @@ import { lastLine, programDirectory } from '../../shared/database/server-program
 import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import { type ClusterView, connectionTo } from './cluster-view.ts';
 import { isMountPoint, pgdataFullReason } from './data-files.ts';
+import { lastBackup } from './last-backup.ts';
 import { outsideStandbys } from './outside-standbys.ts';
 import type { Context } from './parameters.ts';
 import { examinePeers, peersOf } from './peer-connections.ts';
 import { missingRewindPrivileges, replicationError, tablespacesOfPrimary } from './remote-primary.ts';
+import { sha256 } from './roles.ts';
 import { monitorQuery, type ServerStatus } from './server-status.ts';
 import { tablespaceLocations, tablespaceProblem } from './tablespaces.ts';
 
 const NOT_COPIED = /^(pg_wal|pg_replslot|pgsql_tmp.*)$/;
 /** The pauses between two examinations of this node, and of its connections to the others, while nothing changes. */
-const STEADY_SECONDS = { local: 50, peers: 80 };
+const STEADY_SECONDS = { local: 50, peers: 80, backup: 60 };
 /** A digest of the rules that admit clients over TCP. Those for replication are tested with real connections. */
 const ACCESS_RULES = `select left(encode(sha256(convert_to(coalesce(string_agg(
     row(type, database, user_name, address, netmask, auth_method)::text, ' ' order by line_number), ''), 'UTF8')), 'hex'), 8)
@@ -68,16 +70,23 @@ async function costlyFacts(
   isUrgent: boolean,
 ): Promise<RehearsalFacts> {
   const path = join(context.runFolder, `postgres-${context.instance}.rehearsal`);
-  const { bindir, hosts, conninfo, replication_user: user } = context.parameters;
-  const key = JSON.stringify([status.system, bindir, user]);
+  const { bindir, hosts, conninfo, replication_user: user, hba } = context.parameters;
+  const key = JSON.stringify([status.system, bindir, user, sha256(hba).toString('hex')]);
   const peerKey = JSON.stringify([key, hosts, conninfo, view.primary?.node, peersOf(view)]);
-  const [local, peers] = await Promise.all([
+  const { archiveCommand, system } = status;
+  const backups = { path: `${path}-backup`, key: sha256(archiveCommand).toString('hex'), isUrgent };
+  const [backup, local, peers] = await Promise.all([
+    status.recovery || archiveCommand === ''
+      ? {}
+      : recentFacts({ ...backups, steadySeconds: STEADY_SECONDS.backup }, () =>
+          lastBackup(context, archiveCommand, system),
+        ),
     recentFacts({ path, key, isUrgent, steadySeconds: STEADY_SECONDS.local }, () => examine(context, status)),
     recentFacts({ path: `${path}-peers`, key: peerKey, isUrgent, steadySeconds: STEADY_SECONDS.peers }, () =>
       examinePeers(context, view),
     ),
   ]);
-  return withObstacles({ ...peers, ...local }, peers.obstacles ?? []);
+  return withObstacles({ ...backup, ...peers, ...local }, peers.obstacles ?? []);
 }
 
 export function withObstacles(facts: RehearsalFacts, more: readonly replication.Obstacle[]): RehearsalFacts {

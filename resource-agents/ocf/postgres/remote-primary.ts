@@ -7,7 +7,7 @@ import { parseLsn, segmentName } from './wal-position.ts';
 /* Queries to the primary, run as `replication_user`. None of them needs a superuser. */
 
 /** The functions that a role without superuser rights must be able to execute (PostgreSQL manual, pg_rewind, "Notes"). */
-const REWIND_FUNCTIONS = [
+export const REWIND_FUNCTIONS = [
   'pg_ls_dir(text, boolean, boolean)',
   'pg_stat_file(text, boolean)',
   'pg_read_binary_file(text)',

@@ -81,6 +81,8 @@ export interface ServerStatus extends Durability {
   readonly listen: string;
   /** The sessions of clients, how many of them are in a transaction, and the age of the oldest of those. */
   readonly sessions: { readonly all: number; readonly open: number; readonly oldestSeconds: number | null };
+  /** Empty if `archive_mode` is off. */
+  readonly archiveCommand: string;
   /** Whether the last attempt to archive a WAL file has failed. */
   readonly isArchiveFailing: boolean;
   /** Whether `default_transaction_read_only` is on for the server, and no role or database overrides it. */
@@ -126,6 +128,7 @@ select json_build_object(
   'sessions', (select json_build_object('all', count(*), 'open', count(xact_start),
     'oldestSeconds', round(extract(epoch from now() - min(xact_start)))) from pg_stat_activity
     where backend_type = 'client backend' and application_name <> '${APPLICATION_NAME}'),
+  'archiveCommand', case current_setting('archive_mode') when 'off' then '' else current_setting('archive_command') end,
   'isArchiveFailing', current_setting('archive_mode') <> 'off' and exists (select from pg_stat_archiver
     where last_failed_time > coalesce(last_archived_time, '-infinity')),
   'standbys', (select json_agg(json_build_object('name', application_name, 'state', state,
@@ -158,7 +161,7 @@ export async function refusalIn(context: Context, error: unknown): Promise<strin
   return `while the server refuses it: ${lastLine(error.result).replace(/^.*(failed|ERROR): +/, '')}`;
 }
 
-function endpointArguments(context: Context): string[] {
+export function endpointArguments(context: Context): string[] {
   const { port, socket } = localEndpoint(context);
   return ['-h', socket, '-p', port, '-U', context.parameters.user];
 }

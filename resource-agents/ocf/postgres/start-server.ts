@@ -8,6 +8,7 @@ import { raisedSettings } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
 import { configErrorIn } from './server-log.ts';
 import { isStandby, readServerStatus, refusalIn } from './server-status.ts';
+import { applyShared } from './shared-configuration.ts';
 
 /** The usual errors during a start, which need no closer look. */
 const STARTING = /the database system is|No such file|Connection refused/;
@@ -19,6 +20,7 @@ const STARTING = /the database system is|No such file|Connection refused/;
 export async function startServer(context: Context, overrides: readonly string[] = []): Promise<void> {
   const { pgdata, options } = context.parameters;
   removeStaleLocks(pgdata, pgdata, 0);
+  await applyShared(context, false);
   await configuredValue(context, 'port');
   const settings = fileArguments(context);
   const raised = isStandby(context) ? await raisedSettings(context, settings) : [];

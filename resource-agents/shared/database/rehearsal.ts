@@ -9,7 +9,16 @@ import { FOREIGN_ENTRIES, setAsideProblem } from './set-aside.ts';
 /** The part of a report from which `replication.rehearse` works. */
 export type RehearsalFacts = Pick<
   replication.CopyReport,
-  'obstacles' | 'warnings' | 'series' | 'dataBytes' | 'freeBytes' | 'refusedBy' | 'seenAs' | 'accessRules'
+  | 'obstacles'
+  | 'warnings'
+  | 'series'
+  | 'dataBytes'
+  | 'freeBytes'
+  | 'refusedBy'
+  | 'seenAs'
+  | 'accessRules'
+  | 'notes'
+  | 'lastBackupAtMs'
 >;
 
 /** The pause between two examinations is this multiple of their duration, within these limits. */

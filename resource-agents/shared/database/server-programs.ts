@@ -32,7 +32,7 @@ export async function runAsServerUser(
   program: string,
   args: readonly string[],
   timeoutMs = 10_000,
-  more: Identity & Pick<CommandOptions, 'env'> = {},
+  more: Identity & Pick<CommandOptions, 'env' | 'input'> = {},
 ): Promise<CommandResult> {
   const identity = await identityOf(context);
   // Unset HOME, which is root's: since version 15, libpq looks there for .pgpass and certificates.

@@ -47,10 +47,13 @@ export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
 export { describeUnitRisks } from './configuration/unit-risks.ts';
+export { changeShared, pendingAfter, requireShared } from './database/change-shared.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';
+export { createDatabase } from './database/create-database.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';
 export { formatDatabase } from './database/format-database-status.ts';
+export { poolerInstructions } from './database/pooler-instructions.ts';
 export {
   databaseAsJson,
   parametersOf,
@@ -65,6 +68,12 @@ export {
   type RestartStep,
   runRollingRestart,
 } from './database/rolling-restart.ts';
+export {
+  type Credentials,
+  connectionString,
+  generatePassword,
+  handOutLogin,
+} from './database/setup-steps.ts';
 export { requireSwitchover, switchOver, switchoverCosts } from './database/switchover.ts';
 export {
   clearDirectory,

@@ -14,6 +14,7 @@ import {
   type ClaimReport,
   CONTROL_PATHS,
   type ControlApi,
+  DATABASE_SETUP_TIMEOUT_MS,
   type DaemonReport,
   type DevelopmentRequest,
   type DrillAnswer,
@@ -388,6 +389,14 @@ export class ControlClient {
   /** Makes a service read its own configuration again on one node. */
   reload(body: RequestOf<'reload'>, options?: CallOptions): Promise<ResponseOf<'reload'>> {
     return this.#call('reload', body, { timeoutMs: 2 * RELOAD_TIMEOUT_MS, ...options });
+  }
+
+  /** Has a database's agent run one step of its action `setup` on a node. */
+  databaseSetup(
+    body: RequestOf<'databaseSetup'>,
+    options?: CallOptions,
+  ): Promise<ResponseOf<'databaseSetup'>> {
+    return this.#call('databaseSetup', body, { timeoutMs: 2 * DATABASE_SETUP_TIMEOUT_MS, ...options });
   }
 
   /** Starts or schedules a failover drill. Waits up to 70 s, as the policy engine computes a forecast first. */

@@ -44,6 +44,7 @@ import type {
   PageTokenRequest,
   PageVisitor,
 } from './dashboard-auth.ts';
+import type { DatabaseSetupReport, DatabaseSetupRequest } from './database-setup.ts';
 import type { DlmBatchAnswer, DlmView } from './dlm.ts';
 import type { DrainAnswer } from './drain.ts';
 import type { DrillAnswer, DrillRequest, DrillsReport } from './drills.ts';
@@ -207,6 +208,8 @@ export interface ControlApi {
   images: { request: ImageRequest; response: ImageReport };
   /** Makes a running service read its own configuration again. */
   reload: { request: ReloadRequest; response: ReloadReport };
+  /** Runs one step of `holdfast db create`, `db settings`, `db access` or `db rotate` on a node. */
+  databaseSetup: { request: DatabaseSetupRequest; response: DatabaseSetupReport };
   /** Tests from every voter whether an object store can serve as the tiebreaker. */
   witnessStore: { request: StoreTrialRequest; response: StoreTrialsReport };
   /** Creates a new cluster with this daemon as its first node. */

@@ -54,6 +54,7 @@ export const CONTROL_PATHS = {
   machines: 'POST /v1/machines',
   images: 'POST /v1/images',
   reload: 'POST /v1/reload',
+  databaseSetup: 'POST /v1/database-setup',
   witnessStore: 'POST /v1/witness-store',
   init: 'POST /v1/init',
   join: 'POST /v1/join',

@@ -13,6 +13,7 @@ export type * from './control-bodies.ts';
 export * from './control-paths.ts';
 export * from './daemon-requests.ts';
 export * from './dashboard-auth.ts';
+export * from './database-setup.ts';
 export type * from './dlm.ts';
 export * from './drain.ts';
 export * from './drills.ts';

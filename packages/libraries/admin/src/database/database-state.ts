@@ -52,6 +52,13 @@ export class DatabaseState {
     return this.nodes.filter((node) => node !== this.record?.primary);
   }
 
+  /** The virtual IP that `db create` has added, unless it has been renamed. */
+  get address(): string | undefined {
+    return resourceValues(this.information.configuration, 'params')(`${this.id}-address`, 'ip')?.split(
+      '/',
+    )[0];
+  }
+
   reportOf(node: string): CopyReport | undefined {
     return this.reports.find((each) => each.node === node);
   }

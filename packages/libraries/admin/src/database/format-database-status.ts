@@ -39,6 +39,9 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
       ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]
       : []),
     `  safe to lose: ${safe.length > 1 ? 'any one of ' : ''}${safe.join(', ') || paint.bad('none')}`,
+    ...copies.flatMap(({ lastBackupAtMs: atMs }) =>
+      atMs === undefined ? [] : `  last backup: ${formatAge(nowMs - atMs)} ago`,
+    ),
     ...copies.flatMap(({ node, notes = [] }) => notes.map((each) => `  note: ${node}: ${each}`)),
     ...cramped.map((each) => `  note: ${each.node}: ${obstacleText(each)}`),
     ...(record?.promotions ?? []).map((note) => `  ${promotionText(note, copies, nowMs)}`),

@@ -65,6 +65,7 @@ const BY_NAME: Readonly<Record<keyof ControlApi, RoutePermission>> = {
   drillStop: ['write', 'stop drills'],
   images: ['write', 'pull container images'],
   reload: ['write', 'reload services'],
+  databaseSetup: ['write', 'set up databases'],
   witnessStore: ['write', 'test an object store'],
   addPageToken: ['write', 'create dashboard tokens'],
   revokePageToken: ['write', 'revoke dashboard tokens'],

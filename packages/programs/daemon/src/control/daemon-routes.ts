@@ -14,6 +14,7 @@ import {
 } from '@holdfast/protocol';
 import type { AccessControl } from '../access/access-control.ts';
 import { withAgentCheck } from '../agents/check-change.ts';
+import { readSetupRequest } from '../agents/database-setup.ts';
 import { readImageRequest } from '../agents/image-puller.ts';
 import { readReloadRequest } from '../agents/service-reloader.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
@@ -124,6 +125,10 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     [CONTROL_PATHS.reload]: async (body) => ({
       ok: true,
       value: await membership.running.reload(readReloadRequest(body)),
+    }),
+    [CONTROL_PATHS.databaseSetup]: async (body) => ({
+      ok: true,
+      value: await membership.running.setUpDatabase(readSetupRequest(body)),
     }),
     ...historyRoutes(history),
     ...dashboardAuthRoutes({

@@ -15,6 +15,8 @@ import {
   type ApiRequest,
   type ApiResponse,
   type AuditRecord,
+  type DatabaseSetupReport,
+  type DatabaseSetupRequest,
   errorResponse,
   type ImageReport,
   type ImageRequest,
@@ -354,6 +356,10 @@ export class Member implements MeasuredMember {
 
   reload(request: ReloadRequest): Promise<ReloadReport> {
     return this.#peerRequests.reloads.request(request);
+  }
+
+  setUpDatabase(request: DatabaseSetupRequest): Promise<DatabaseSetupReport> {
+    return this.#peerRequests.databases.request(request);
   }
 
   checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {

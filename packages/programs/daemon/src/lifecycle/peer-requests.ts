@@ -9,6 +9,8 @@ import {
   type AgentsRequest,
   type ApiRequest,
   type ApiResponse,
+  DATABASE_SETUP_PROTOCOL,
+  DATABASE_SETUP_TIMEOUT_MS,
   DRILL_PROTOCOL,
   errorResponse,
   HISTORY_PROTOCOL,
@@ -28,6 +30,7 @@ import {
 } from '@holdfast/protocol';
 import { AgentDirectory } from '../agents/agent-directory.ts';
 import { decodeAgentsReport, decodeAgentsRequest } from '../agents/agents-messages.ts';
+import { DatabaseSetup } from '../agents/database-setup.ts';
 import { ImagePuller } from '../agents/image-puller.ts';
 import { ServiceReloader } from '../agents/service-reloader.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
@@ -90,6 +93,7 @@ const IMAGE_TIMEOUT_MS = 6_000;
 export class PeerRequests {
   readonly images: ImagePuller;
   readonly reloads: ServiceReloader;
+  readonly databases: DatabaseSetup;
   readonly #options: PeerRequestsOptions;
   readonly #agents: AgentDirectory;
   readonly #machines: MachineDirectory;
@@ -137,6 +141,10 @@ export class PeerRequests {
           timeoutMs: RELOAD_TIMEOUT_MS + AGENTS_CHECK_TIMEOUT_MS,
         }),
     });
+    this.databases = new DatabaseSetup(options.cluster, (to, bytes) => {
+      const timeoutMs = DATABASE_SETUP_TIMEOUT_MS + AGENTS_TIMEOUT_MS;
+      return relay.request({ to, protocol: DATABASE_SETUP_PROTOCOL, bytes, timeoutMs });
+    });
     this.#stores = new ObjectStoreChecks({
       self,
       clusterUuid,
@@ -170,6 +178,7 @@ export class PeerRequests {
     if (protocol === MACHINE_PROTOCOL) return this.#machines.handleRequest(bytes);
     if (protocol === IMAGE_PROTOCOL) return this.images.handleRequest(bytes);
     if (protocol === RELOAD_PROTOCOL) return this.reloads.handleRequest(bytes);
+    if (protocol === DATABASE_SETUP_PROTOCOL) return this.databases.handleRequest(bytes);
     if (protocol === FILES_PROTOCOL) return this.#options.answerFiles(bytes);
     if (protocol === STORE_TRIAL_PROTOCOL) return this.#stores.handleRequest(bytes);
     if (protocol === STANDING_PROTOCOL) {

@@ -82,6 +82,12 @@ export const CATALOGUE = {
     action: 'check holdfast db status, fix the cause and try again',
     exitCode: EXIT.error,
   },
+  DATABASE_NOT_CREATED: {
+    what: 'the nodes could not be prepared for {id}: {problem}',
+    why: 'nothing was configured and no data was deleted, but servers may have been stopped',
+    action: 'fix the cause, and run the same command again',
+    exitCode: EXIT.error,
+  },
   DATABASE_STEP_FAILED: {
     what: '{operation} failed: {problem}',
     why: 'the remaining steps were skipped, and the cluster manages {id} as before',

@@ -95,6 +95,8 @@ export interface CopyReport {
   readonly wantsCheckpoint?: true;
   /** A stop of the primary would first have to archive a backlog of its log. */
   readonly archiving?: true;
+  /** When the newest backup ended, in epoch milliseconds. Only a primary reports it, and only for pgBackRest. */
+  readonly lastBackupAtMs?: number;
   /** The release series of the server, if data can be copied only within one. */
   readonly series?: string;
   /** Size of a copy of this instance's data. */
@@ -151,6 +153,7 @@ export function replicaReportToText(report: CopyReport): string {
     switchoverCosts: report.switchoverCosts?.map(oneLine).join('\n') || undefined,
     wantsCheckpoint: report.wantsCheckpoint && '1',
     archiving: report.archiving && '1',
+    lastBackupAtMs: report.lastBackupAtMs?.toString(),
     series: report.series,
     dataBytes: report.dataBytes?.toString(),
     freeBytes: report.freeBytes?.toString(),
@@ -203,6 +206,7 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(fields.switchoverCosts ? { switchoverCosts: fields.switchoverCosts.split('\n') } : {}),
     ...(fields.wantsCheckpoint === '1' ? { wantsCheckpoint: true } : {}),
     ...(fields.archiving === '1' ? { archiving: true } : {}),
+    ...(isCount(fields.lastBackupAtMs) ? { lastBackupAtMs: Number(fields.lastBackupAtMs) } : {}),
     ...(fields.series === undefined ? {} : { series: fields.series }),
     ...(isCount(fields.dataBytes) ? { dataBytes: Number(fields.dataBytes) } : {}),
     ...(isCount(fields.freeBytes) ? { freeBytes: Number(fields.freeBytes) } : {}),

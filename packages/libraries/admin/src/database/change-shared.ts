@@ -1,0 +1,56 @@
+import { resourceValue, setResourceValue } from '@holdfast/formats';
+import { editConfiguration } from '../configuration/edit-configuration.ts';
+import type { DatabaseProcedure } from './database-procedure.ts';
+import type { DatabaseState } from './database-state.ts';
+import { parametersOf } from './read-databases.ts';
+import { problemsIn, runOnNodes } from './setup-steps.ts';
+
+/** A parameter of the agent from which it writes the configuration files of every node. */
+export type SharedParameter = 'settings' | 'hba' | 'replication_password';
+
+/** Returns the state of a database whose files the agent maintains. @throws HoldfastError DATABASE_NOT_READY */
+export async function requireShared(procedure: DatabaseProcedure): Promise<DatabaseState> {
+  const state = await procedure.require(() => undefined);
+  if (parametersOf(state.information, state.id)('replication_password')) return state;
+  throw procedure.refusal('its files are managed by hand, because it has no parameter replication_password');
+}
+
+/**
+ * Has every running instance check a new value, commits it, and waits until they all have applied it. Returns the state
+ * that they report afterwards. @throws HoldfastError DATABASE_NOT_READY, TIMEOUT
+ */
+export async function changeShared(
+  procedure: DatabaseProcedure,
+  state: DatabaseState,
+  {
+    name,
+    value,
+    dryRun,
+  }: { readonly name: SharedParameter; readonly value: string; readonly dryRun: boolean },
+): Promise<DatabaseState> {
+  const { client, id } = procedure;
+  const problem = problemsIn(await runOnNodes(procedure, state.nodes, 'check', { [name]: value }));
+  if (problem !== undefined) throw procedure.refusal(problem);
+  if (dryRun) return state;
+  await editConfiguration(client, (draft) => {
+    if (
+      (resourceValue(draft, id, 'params', name) ?? '') !== (parametersOf(state.information, id)(name) ?? '')
+    )
+      throw procedure.refusal(`its parameter ${name} has been changed in the meantime`);
+    setResourceValue(draft, id, 'params', name, value || null);
+  });
+  return procedure.step('applying the change', {
+    missing: async ({ nodes }) => problemsIn(await runOnNodes(procedure, nodes, 'verify', { [name]: value })),
+  });
+}
+
+/** Returns the settings that wait for a restart, as the instances report them after `before`. */
+export async function pendingAfter(procedure: DatabaseProcedure, before: DatabaseState): Promise<string[]> {
+  const { reports } = await procedure.step('reading the pending settings', {
+    missing: (now) => {
+      const stale = now.nodes.find((node) => now.reportOf(node)?.atMs === before.reportOf(node)?.atMs);
+      return stale && `${stale} has not reported its settings yet`;
+    },
+  });
+  return [...new Set(reports.flatMap(({ pendingRestart = [] }) => pendingRestart))];
+}

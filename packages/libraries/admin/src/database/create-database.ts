@@ -1,0 +1,169 @@
+import type { StatusReport } from '@holdfast/client';
+import {
+  type ConfigurationDraft,
+  readConfiguration,
+  readStatements,
+  setResourceValue,
+} from '@holdfast/formats';
+import { HoldfastError, type HostSurvey, resourceValues } from '@holdfast/model';
+import { type CommitOptions, editConfiguration } from '../configuration/edit-configuration.ts';
+import { refuseAddressConflict, restrictToNodes } from '../example/place-in-cluster.ts';
+import { nodesOf } from '../status/resource-state.ts';
+import { type CreationPlan, planCreation } from './creation-plan.ts';
+import type { DatabaseProcedure } from './database-procedure.ts';
+import { type DatabaseState, readCluster } from './database-state.ts';
+import { generatePassword, problemsIn, runOnNodes } from './setup-steps.ts';
+
+export interface CreationOptions {
+  readonly address: string;
+  /** @default every node that can run resources */
+  readonly nodes: readonly string[] | undefined;
+  /** The addresses from which clients may log in, as pg_hba.conf writes them. */
+  readonly clients: readonly string[];
+  readonly directory: string | undefined;
+  /** The node whose server is kept. */
+  readonly adopted: string | undefined;
+  readonly commit: CommitOptions;
+}
+
+/**
+ * Creates a replicated PostgreSQL database, or continues an interrupted creation. Each step leaves a state from which
+ * the same call continues. Returns the state once every node replicates, or undefined after a dry run.
+ * @throws HoldfastError DATABASE_NOT_READY, DATABASE_STEP_FAILED, TIMEOUT
+ */
+export async function createDatabase(
+  procedure: DatabaseProcedure,
+  options: CreationOptions,
+): Promise<DatabaseState | undefined> {
+  const { client, id, log } = procedure;
+  const { information, status } = await readCluster(client);
+  const members = status.nodes.filter(({ witness }) => !witness).map(({ name }) => name);
+  const nodes = options.nodes ?? members;
+  const unknown = nodes.find((each) => !members.includes(each));
+  if (unknown !== undefined) throw procedure.refusal(`${unknown} is not a node that can run resources`);
+  const parameter = resourceValues(information.configuration, 'params');
+  if (parameter(id, 'replication_password') === undefined) {
+    if (status.resources.some((each) => each.id === id))
+      throw procedure.refusal(`the resource ${id} exists, and was not made by this command`);
+    await configure(procedure, { ...options, nodes }, status, members);
+  } else if (parameter(`${id}-address`, 'ip') === options.address) log(`${id} is configured already`);
+  else throw procedure.refusal(`${id} exists with another address`);
+  if (options.commit.dryRun) return undefined;
+  const { primary } = await procedure.step('the first promotion', {
+    missing: (now) => (now.primary ? undefined : (troubleIn(now, nodes) ?? 'no server is the primary yet')),
+  });
+  log(`${primary} is the primary; waiting for the replicas`);
+  return procedure.step('building the replicas', {
+    missing: (now) => now.obstacle ?? missingPart(now, nodes),
+  });
+}
+
+async function configure(
+  procedure: DatabaseProcedure,
+  options: CreationOptions & { readonly nodes: readonly string[] },
+  status: StatusReport,
+  members: readonly string[],
+): Promise<void> {
+  const { client, id, log } = procedure;
+  const { nodes, directory, commit } = options;
+  if (nodes.length < 2) throw procedure.refusal('a replicated database needs at least two nodes');
+  const idle = status.nodes.find(
+    (each) => nodes.includes(each.name) && (each.state !== 'online' || each.standby || each.maintenance),
+  );
+  if (idle) throw procedure.refusal(`${idle.name} is not online, or is in standby or maintenance`);
+  log(`checking ${nodes.join(', ')}`);
+  const surveys = await runOnNodes<HostSurvey>(
+    procedure,
+    nodes,
+    'survey',
+    directory ? { pgdata: directory } : {},
+  );
+  const hosts = new Map(
+    surveys.flatMap((each) => (each.problem === undefined ? [[each.node, each.value] as const] : [])),
+  );
+  const plan = problemsIn(surveys) ?? planCreation(hosts, options.adopted);
+  if (typeof plan === 'string') throw procedure.refusal(plan);
+  const edit = editFor(id, plan, options, status, members);
+  const { warnings } = await editConfiguration(client, edit, { dryRun: true });
+  for (const each of warnings) commit.warn?.(each);
+  if (options.adopted !== undefined) await checkImported(procedure, plan);
+  for (const each of plan.steps) log(each);
+  if (commit.dryRun) return;
+  const prepared = await runOnNodes<{ movedTo?: string }>(procedure, nodes, 'prepare', {
+    pgdata: plan.directory,
+    source: plan.source,
+  });
+  const problem = problemsIn(prepared);
+  if (problem !== undefined) throw new HoldfastError('DATABASE_NOT_CREATED', { id, problem });
+  for (const each of prepared)
+    if (each.problem === undefined && each.value.movedTo)
+      log(`${each.node}: the unused database is in ${each.value.movedTo}`);
+  await editConfiguration(client, edit);
+  log(`configured ${id}; waiting for the primary`);
+}
+
+/** The adopted server must not be stopped for settings that the agent would then refuse. */
+async function checkImported(
+  procedure: DatabaseProcedure,
+  { source, directory, settings }: CreationPlan,
+): Promise<void> {
+  const problem = problemsIn(
+    await runOnNodes(procedure, [source], 'check-settings', { pgdata: directory, settings }),
+  );
+  if (problem !== undefined) throw procedure.refusal(problem);
+}
+
+function editFor(
+  id: string,
+  plan: CreationPlan,
+  { address, nodes, clients }: CreationOptions & { readonly nodes: readonly string[] },
+  status: StatusReport,
+  members: readonly string[],
+): (draft: ConfigurationDraft) => void {
+  const statements = `
+primitive ${id} ocf:holdfast:postgres \\
+  op monitor interval=3s timeout=30s op monitor interval=2s role=Promoted timeout=30s on-fail=demote \\
+  op start timeout=60s op stop timeout=120s op promote timeout=60s op demote timeout=120s
+clone ${id}s ${id} meta promotable=true notify=true ${nodes.length < members.length ? `clone-max=${nodes.length}` : ''}
+primitive ${id}-address ocf:holdfast:vip op monitor interval=10s timeout=20s
+colocation ${id}-address-with-primary inf: ${id}-address ${id}s:Promoted
+order ${id}-primary-first inf: ${id}s:promote ${id}-address:start
+property deletion-protection=true`;
+  const text = `${statements}${restrictToNodes(id, readConfiguration(statements), nodes, members)}`;
+  // The names of the nodes need not resolve.
+  const hosts = status.nodes
+    .filter(({ name, addresses }) => nodes.includes(name) && addresses?.[0])
+    .map(({ name, addresses }) => `${name}=${addresses?.[0]?.replace(/^\[|\]?:\d+$/g, '')}`);
+  const parameters = {
+    pgdata: plan.directory,
+    hosts: hosts.join(' '),
+    replication_user: `holdfast_${id.toLowerCase().replace(/\W/g, '_')}`,
+    replication_password: generatePassword(),
+    settings: plan.settings,
+    hba: [...plan.rules, ...clients.map((each) => `host all all ${each} scram-sha-256`)].join('; '),
+  };
+  return (draft) =>
+    refuseAddressConflict(draft, () => {
+      draft.update(readStatements(text, { source: id }), 'create');
+      setResourceValue(draft, `${id}-address`, 'params', 'ip', address);
+      for (const [name, value] of Object.entries(parameters))
+        if (value) setResourceValue(draft, id, 'params', name, value);
+    });
+}
+
+function troubleIn(state: DatabaseState, nodes: readonly string[]): string | undefined {
+  const [failure] = nodes.flatMap((node) => state.failuresOn(node));
+  return failure && `${failure.operation} failed on ${failure.node}: ${failure.exitReason ?? failure.rcCode}`;
+}
+
+function missingPart(state: DatabaseState, nodes: readonly string[]): string | undefined {
+  const replicas = nodes.filter((node) => node !== state.primary);
+  const problem = replicas.map((node) => state.replicaProblem(node)).find(Boolean);
+  if (problem !== undefined) return troubleIn(state, nodes) ?? problem;
+  const uncounted = replicas.find((node) => !state.isCounted(node));
+  if (uncounted !== undefined) return `commits do not wait for ${uncounted} yet`;
+  const address = `${state.id}-address`;
+  if (nodesOf(state.status, address).join() === state.primary) return undefined;
+  const failure = state.status.failures.find(({ resource }) => resource === address);
+  return `${address} is not running${failure?.exitReason ? `: ${failure.exitReason}` : ''}`;
+}

@@ -1,0 +1,76 @@
+import { formatSharedSettings, type HostSurvey } from '@holdfast/model';
+
+/** How the nodes become one database. */
+export interface CreationPlan {
+  /** The node whose data the others copy. */
+  readonly source: string;
+  readonly directory: string;
+  /** What will be done on each node. */
+  readonly steps: readonly string[];
+  /** The agent's parameters `settings` and `hba`, as far as an adopted server needs them on the other nodes. */
+  readonly settings: string;
+  readonly rules: readonly string[];
+}
+
+/** Returns the plan, or the reason why the nodes cannot form a database without harm to data. */
+export function planCreation(
+  hosts: ReadonlyMap<string, HostSurvey>,
+  adopted: string | undefined,
+): CreationPlan | string {
+  const source = adopted ?? [...hosts.keys()][0] ?? '';
+  const first = hosts.get(source);
+  if (!first) return `${source} is not among the nodes of the database`;
+  const all = [...hosts];
+  for (const [field, name] of [
+    ['series', 'versions'],
+    ['directory', 'data directories'],
+    ['port', 'ports'],
+  ] as const)
+    if (all.some(([, each]) => each[field] !== first[field]))
+      return `the nodes have different ${name}: ${all.map(([node, each]) => `${each[field]} on ${node}`).join(', ')}`;
+  const problem = all
+    .map(([node, host]) => hostProblem({ node, host }, { source, first, adopted }))
+    .find(Boolean);
+  if (problem !== undefined) return problem;
+  const others = all.filter(([node]) => node !== source).map(([, { own }]) => own);
+  const { settings = [], rules = [] } = (adopted !== undefined && first.own) || {};
+  const isEverywhere = ([name, value]: readonly [string, string]) =>
+    others.every((own) => own?.settings.some((each) => each[0] === name && each[1] === value));
+  return {
+    source,
+    directory: first.directory,
+    steps: all.map(([node, host]) => `${node}: ${stepOn(host, node === source, source)}`),
+    settings: formatSharedSettings(settings.filter((each) => !isEverywhere(each))),
+    // The order of rules matters, so they are shared all together.
+    rules: others.every((own) => own?.rules.join('\n') === rules.join('\n')) ? [] : rules,
+  };
+}
+
+function hostProblem(
+  { node, host }: { readonly node: string; readonly host: HostSurvey },
+  {
+    source,
+    first,
+    adopted,
+  }: { readonly source: string; readonly first: HostSurvey; readonly adopted: string | undefined },
+): string | undefined {
+  const place = `${host.directory} on ${node}`;
+  if (first.own && !host.own)
+    return `${node} has no configuration for ${host.directory}: run pg_createcluster there`;
+  if (node === source && host.isReplica) return `${place} holds a replica, not a primary`;
+  if (adopted === undefined)
+    return host.data === 'database'
+      ? `${place} holds data: keep it with --adopt ${node}, or move it away`
+      : undefined;
+  if (node === source) return host.data === 'empty' ? `${place} holds no database to adopt` : undefined;
+  if (host.data !== 'database' || (host.system === first.system && host.isReplica)) return undefined;
+  return `${place} holds data that is no replica of ${source}: move it away`;
+}
+
+function stepOn({ data, isRunning, directory }: HostSurvey, isSource: boolean, source: string): string {
+  const stop = isRunning ? 'stop the server, and ' : '';
+  if (data === 'database') return `${stop}keep the ${isSource ? 'data' : 'replica'} in ${directory}`;
+  if (isSource)
+    return `${stop}${data === 'empty' ? 'create a database' : 'use the unused database'} in ${directory}`;
+  return `${stop}${data === 'empty' ? '' : 'move the unused database aside to '}copy the data of ${source}`;
+}

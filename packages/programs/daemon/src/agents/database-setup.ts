@@ -1,0 +1,90 @@
+import { HoldfastError, OCF } from '@holdfast/model';
+import { type Cluster, localAttributes } from '@holdfast/pacemaker-tools';
+import {
+  DATABASE_SETUP_TIMEOUT_MS,
+  type DatabaseSetupReport,
+  type DatabaseSetupRequest,
+} from '@holdfast/protocol';
+import { RequestFields } from '../control/request-fields.ts';
+import { encodeJson } from '../join/join-requests.ts';
+import { readPeerObject } from '../member/peer-json.ts';
+
+/** Parses the body of a request for a step. @throws HoldfastError REQUEST_INVALID */
+export function readSetupRequest(body: unknown): DatabaseSetupRequest {
+  const fields = new RequestFields(body);
+  const resource = fields.text('resource');
+  const parameters = fields.value('parameters');
+  const isParameter = ([name, value]: [string, unknown]) =>
+    /^[a-z_]+$/.test(name) && typeof value === 'string';
+  if (typeof parameters !== 'object' || !parameters || !Object.entries(parameters).every(isParameter))
+    throw new HoldfastError('REQUEST_INVALID', { problem: 'parameters must map names to strings' });
+  // The agent names its files after the resource.
+  if (!/^\w[\w.-]*$/.test(resource))
+    throw new HoldfastError('REQUEST_INVALID', { problem: 'resource must be the ID of a resource' });
+  return {
+    node: fields.text('node'),
+    engine: fields.oneOf('engine', ['postgres']),
+    resource,
+    step: fields.text('step'),
+    parameters: parameters as Record<string, string>,
+  };
+}
+
+/** Runs the steps with which the `db` commands create and configure a database, on any node. */
+export class DatabaseSetup {
+  readonly #cluster: () => Cluster;
+  readonly #queryPeer: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
+  /** The step of an interrupted command continues, and must end before that of the repeated command begins. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  /** @param queryPeer rejects if the node does not respond */
+  constructor(cluster: () => Cluster, queryPeer: (member: string, bytes: Uint8Array) => Promise<Uint8Array>) {
+    this.#cluster = cluster;
+    this.#queryPeer = queryPeer;
+  }
+
+  async request(request: DatabaseSetupRequest): Promise<DatabaseSetupReport> {
+    if (request.node === this.#cluster().self) return this.#enqueue(request);
+    try {
+      const { output, problem } = readPeerObject(await this.#queryPeer(request.node, encodeJson(request)));
+      if (typeof output === 'string') return { output };
+      return { problem: typeof problem === 'string' ? problem : 'its version cannot set up a database' };
+    } catch {
+      return { problem: 'the node did not respond' };
+    }
+  }
+
+  /** Handles a peer's request. @throws HoldfastError FRAME_MALFORMED, REQUEST_INVALID */
+  async handleRequest(bytes: Uint8Array): Promise<Uint8Array> {
+    return encodeJson(await this.#enqueue(readSetupRequest(readPeerObject(bytes))));
+  }
+
+  #enqueue(request: DatabaseSetupRequest): Promise<DatabaseSetupReport> {
+    const result = this.#last.then(() => this.#run(request));
+    this.#last = result.catch(() => undefined);
+    return result;
+  }
+
+  async #run({ engine, resource, step, parameters }: DatabaseSetupRequest): Promise<DatabaseSetupReport> {
+    const cluster = this.#cluster();
+    const result = await cluster.runAgent?.({
+      class: 'ocf',
+      provider: 'holdfast',
+      type: engine,
+      resource,
+      operation: 'setup',
+      intervalMs: 0,
+      isWatched: true,
+      timeoutMs: DATABASE_SETUP_TIMEOUT_MS,
+      attributes: {
+        ...(await localAttributes(cluster, resource, 'setup')),
+        ...parameters,
+        step,
+        CRM_meta_on_node: cluster.self,
+        CRM_meta_timeout: String(DATABASE_SETUP_TIMEOUT_MS),
+      },
+    });
+    if (result?.rcCode === OCF.ok && result.output) return { output: result.output.trim() };
+    return { problem: result?.exitReason ?? `the agent exited with code ${result?.rcCode}` };
+  }
+}

@@ -1,0 +1,74 @@
+import { existsSync, rmSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import { join, resolve } from 'node:path';
+import { programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
+import type { ManagedSection } from './managed-section.ts';
+import type { Context } from './parameters.ts';
+
+/** The settings that the agent sets itself, or by which it and the other nodes find the server. */
+const RESERVED = new RegExp(
+  '^(listen_addresses|port|unix_socket_\\w+|data_directory|(config|hba|ident|external_pid)_file|include\\w*|' +
+    'primary_(conninfo|slot_name)|synchronous_standby_names|hot_standby|wal_log_hints|recovery_target\\w*)$',
+);
+/** Below these values, the replicas or the agent might find no free connection. */
+const MINIMUM: Readonly<Record<string, number>> = {
+  max_connections: 20,
+  max_wal_senders: 10,
+  max_replication_slots: 10,
+};
+const BLOCK_BYTES = 8192;
+
+export function isReservedSetting(name: string): boolean {
+  return RESERVED.test(name);
+}
+
+/** Returns why a server would not start or not replicate with these settings and the `lines` that express them. */
+export async function settingsProblem(
+  context: Context,
+  settings: ReadonlyMap<string, string>,
+  { section, lines }: { readonly section: ManagedSection; readonly lines: readonly string[] },
+): Promise<string | undefined> {
+  const problem = [...settings].map((each) => valueProblem(context, settings, each)).find(Boolean);
+  if (problem !== undefined) return problem;
+  // The trial lies beside the real file, so that it includes the same files.
+  const trial = `${section.path}.holdfast-trial`;
+  section.write(lines, trial);
+  const args = ['-C', 'shared_buffers', '-D', context.parameters.pgdata, '-c', `config_file=${trial}`];
+  const result = await runAsServerUser(context, 'postgres', args).finally(() =>
+    rmSync(trial, { force: true }),
+  );
+  if (result.code !== 0)
+    return /(?:LOG|FATAL): +(.*?)(?: in file .*)?$/m.exec(result.stderr)?.[1] ?? 'postgres -C has failed';
+  return Number(result.stdout) * BLOCK_BYTES < totalmem() ? undefined : 'shared_buffers exceeds the memory';
+}
+
+/** Finds what the server would notice only when it starts, or when a session begins. */
+function valueProblem(
+  context: Context,
+  settings: ReadonlyMap<string, string>,
+  [name, value]: readonly [string, string],
+): string | undefined {
+  if (isReservedSetting(name)) return `${name} cannot be shared, because the agent depends on it`;
+  if (name === 'wal_level' && /^minimal$/i.test(value)) return 'wal_level=minimal prevents replication';
+  if (Object.hasOwn(MINIMUM, name) && Number(value) < (MINIMUM[name] ?? 0))
+    return `${name} must be at least ${MINIMUM[name]}`;
+  if (
+    /reserved_connections$/.test(name) &&
+    2 * Number(value) >= Number(settings.get('max_connections') ?? 100)
+  )
+    return `${name} must be less than half of max_connections`;
+  if (/^ssl_\w+_file$/.test(name) && value !== '' && !existsSync(resolve(context.parameters.pgdata, value)))
+    return `${name}: ${value} does not exist`;
+  const library = /_preload_libraries$/.test(name) ? missingLibrary(context, value) : undefined;
+  return library && `${name}: the library ${library} is not installed`;
+}
+
+function missingLibrary(context: Context, list: string): string | undefined {
+  const directory = ['lib', 'lib64', 'lib/postgresql', '../../lib64/pgsql', 'lib64/pgsql']
+    .map((each) => join(programDirectory(context), '..', each))
+    .find((each) => existsSync(join(each, 'plpgsql.so')));
+  if (directory === undefined) return undefined;
+  const isInstalled = (path: string) => existsSync(path) || existsSync(`${path}.so`);
+  const names = list.match(/[^\s,"]+/g) ?? [];
+  return names.find((name) => !isInstalled(resolve(directory, name.replace('$libdir/', ''))));
+}

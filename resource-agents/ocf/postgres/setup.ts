@@ -1,0 +1,162 @@
+import { readFileSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { type ActionResult, type AgentContext, AgentError, unlessAbsent } from '@holdfast/agent-sdk';
+import type { HostSurvey } from '@holdfast/model';
+import { unitHazards } from '../../shared/database/enabled-units.ts';
+import { directoryState, isBeingCreated, makeDatabase } from '../../shared/database/new-database.ts';
+import { configurationFile } from '../../shared/database/server-paths.ts';
+import {
+  identityOf,
+  lastLine,
+  programDirectory,
+  runAsServerUser,
+} from '../../shared/database/server-programs.ts';
+import { finishSetAside, setAside, setAsideProblem } from '../../shared/database/set-aside.ts';
+import { backgroundContext } from '../../shared/processes/background-context.ts';
+import { postmasterPid } from '../../shared/processes/server-processes.ts';
+import { connectionTo, readClusterView } from './cluster-view.ts';
+import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
+import { readControl } from './data-files.ts';
+import { isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
+import { type Context, PARAMETERS } from './parameters.ts';
+import { replicationError } from './remote-primary.ts';
+import { confirmLogin, createApplication, nextLogin } from './roles.ts';
+import { isStandby } from './server-status.ts';
+import { isReservedSetting } from './setting-checks.ts';
+import { checkSettings, outdatedFile, sharedProblem, sharedWarnings } from './shared-configuration.ts';
+
+const OLDEST_SERIES = 13;
+const CONFIGURATION_FILES = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf'];
+
+type Step = (context: Context, argument: (name: string) => string) => Promise<unknown>;
+
+/** Each step can be repeated, and only `prepare` and those for logins change anything. */
+const STEPS: Readonly<Record<string, Step>> = {
+  survey,
+  prepare: (context, argument) => prepare(context, argument('source') === context.nodeName),
+  check: async (context) => refuse(await sharedProblem(context)),
+  'check-settings': async (context) => refuse(await checkSettings(context)),
+  verify,
+  login: (context, argument) => createApplication(context, argument('database'), argument('password')),
+  'next-login': (context, argument) => nextLogin(context, argument('password')),
+  'confirm-login': (context, argument) => confirmLogin(context, argument('database'), argument('login')),
+};
+
+/** The action `setup`, which serves `holdfast db create` and the commands that configure its database. */
+export async function setup({ environment }: AgentContext): Promise<ActionResult> {
+  const argument = (name: string) => environment[`OCF_RESKEY_${name}`] ?? '';
+  const at = (pgdata: string) =>
+    backgroundContext(PARAMETERS, 'setup', { ...environment, OCF_RESKEY_pgdata: pgdata });
+  const context = at(argument('pgdata') || packagedDirectory(programDirectory(at('/nonexistent'))));
+  const step = Object.hasOwn(STEPS, argument('step')) ? STEPS[argument('step')] : undefined;
+  if (!step) throw new AgentError(`the action setup has no step "${argument('step')}"`);
+  return { code: 0, output: `${JSON.stringify((await step(context, argument)) ?? null)}\n` };
+}
+
+/** Returns the data directory that belongs to the programs of a Debian, PGDG or Red Hat package. */
+function packagedDirectory(programs: string): string {
+  const debian = /^\/usr\/lib\/postgresql\/(\d+)\//.exec(programs)?.[1];
+  const pgdg = /^\/usr\/pgsql-(\d+)\//.exec(programs)?.[1];
+  return debian ? `/var/lib/postgresql/${debian}/main` : join('/var/lib/pgsql', pgdg ?? '', 'data');
+}
+
+async function survey(context: Context): Promise<HostSurvey> {
+  const { pgdata: directory } = context.parameters;
+  await identityOf(context);
+  const printed = await runAsServerUser(context, 'postgres', ['--version']);
+  const series = /\) (\d+)/.exec(printed.stdout)?.[1];
+  if (series === undefined) throw new AgentError(`postgres does not print its version: ${lastLine(printed)}`);
+  if (Number(series) < OLDEST_SERIES) refuse(`PostgreSQL ${series} is older than ${OLDEST_SERIES}`);
+  const units = await unitHazards(context, ['postgresql*', 'patroni*']);
+  refuse(units.find((each) => !(startFile(context) && each.includes(' postgresql.service '))));
+  const data = await dataOf(context);
+  if (data === 'unused') refuse(setAsideProblem(directory));
+  const settings = new Map(settingsIn(mainFile(context)));
+  const port = settings.get('port') ?? '5432';
+  const isRunning = postmasterPid(directory) !== undefined;
+  if (!isRunning && (await isListening(Number(port)))) refuse(`another server listens on port ${port}`);
+  const lines = (unlessAbsent(() => readFileSync(hbaFile(context), 'utf8')) ?? '')
+    .replaceAll('\\\n', '')
+    .split('\n');
+  const rules = lines.map((line) =>
+    (line.match(/(?:"[^"]*"|[^\s"#])+|#.*/g) ?? []).filter((each) => each[0] !== '#').join(' '),
+  );
+  const own = {
+    settings: [...settings]
+      .filter(([name]) => !isReservedSetting(name))
+      .map(([name, value]) => [name, value.replace(/''|\\(['\\])/g, (_, escaped = "'") => escaped)] as const),
+    rules: rules.filter((each) => each !== ''),
+  };
+  return {
+    directory,
+    series,
+    port,
+    data,
+    ...(data !== 'empty' && { system: (await readControl(context)).system }),
+    isReplica: isStandby(context),
+    isRunning,
+    ...(configurationFile(context) !== undefined && { own }),
+  };
+}
+
+async function dataOf(context: Context): Promise<HostSurvey['data']> {
+  const { pgdata } = context.parameters;
+  const state = directoryState(pgdata);
+  if (state === 'empty' || isBeingCreated(pgdata)) return 'empty';
+  if (state !== 'database') throw new AgentError(`${pgdata} is not empty, and holds no complete database`);
+  return (await isUnused(context)) ? 'unused' : 'database';
+}
+
+/** Leaves a stopped database on the source node. On any other, it moves an unused database out of a replica's way. */
+async function prepare(context: Context, isSource: boolean): Promise<{ movedTo?: string }> {
+  const { pgdata } = context.parameters;
+  finishSetAside(pgdata);
+  await takeFromSystemd(context);
+  const data = await dataOf(context);
+  if (isSource && data === 'empty') await makeDatabase(context, (_, directory) => initdb(context, directory));
+  return !isSource && data === 'unused' ? { movedTo: setAside(pgdata) } : {};
+}
+
+async function initdb(context: Context, directory: string): Promise<void> {
+  const args = [
+    '-D',
+    directory,
+    '-A',
+    'peer',
+    '--auth-host=scram-sha-256',
+    '-E',
+    'UTF8',
+    '--locale=C.UTF-8',
+    '-k',
+  ];
+  const result = await runAsServerUser(context, 'initdb', args, context.remainingMs);
+  if (result.code !== 0) throw new AgentError(`initdb failed: ${lastLine(result)}`);
+  // Files in the data directory would take the place of the package's.
+  if (configurationFile(context) !== undefined)
+    for (const name of CONFIGURATION_FILES) rmSync(join(directory, name));
+}
+
+/** Fails until this node's monitor has applied the parameters, and its password opens the primary. */
+async function verify(context: Context): Promise<void> {
+  const file = await outdatedFile(context);
+  if (file !== undefined) refuse(sharedWarnings(context)[0] ?? `${file} is not up to date yet`);
+  const view = await readClusterView(context);
+  const primary = view.record?.primary;
+  if (primary !== undefined) refuse(await replicationError(context, connectionTo(context, view, primary)));
+}
+
+function isListening(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: '127.0.0.1', port, timeout: 2000 });
+    const end = (result: boolean) => () => {
+      socket.destroy();
+      resolve(result);
+    };
+    socket.once('connect', end(true)).once('error', end(false)).once('timeout', end(true));
+  });
+}
+
+function refuse(problem: string | undefined): void {
+  if (problem !== undefined) throw new AgentError(problem);
+}

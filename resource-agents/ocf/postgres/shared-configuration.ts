@@ -1,0 +1,212 @@
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
+import { parseSharedSetting, resourceIdOf, sharedEntriesIn, sharedSettingsIn } from '@holdfast/model';
+import { withFileLock } from '../../shared/processes/file-lock.ts';
+import { writeRunFile } from '../../shared/processes/run-files.ts';
+import { postmasterPid, signalAll } from '../../shared/processes/server-processes.ts';
+import { AUTO_CONF } from './auto-conf.ts';
+import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
+import { ManagedSection } from './managed-section.ts';
+import type { Context } from './parameters.ts';
+import { query } from './server-status.ts';
+import { settingsProblem } from './setting-checks.ts';
+
+/*
+ * With `replication_password`, the cluster's configuration is the source of one section in each of postgresql.conf,
+ * pg_hba.conf and .pgpass. A value that fails its check is never left in a file, because the next start would fail.
+ */
+
+const LISTEN = "listen_addresses = '*'";
+const RULE_ERROR = `select line_number || ' ' || coalesce(error, 'invalid rule') from pg_hba_file_rules
+  where error is not null or type is null order by line_number limit 1`;
+
+/** A cache: the monitors of one process need not look the home directory up again. */
+const homes = new Map<number, string>();
+
+export function isManaged({ parameters }: Context): boolean {
+  return Boolean(parameters.replication_password);
+}
+
+/**
+ * Brings the files up to date, and reloads a running server. What is refused appears in `sharedWarnings`.
+ * @param answers whether the server answers queries. Only it can check new rules for clients.
+ */
+export async function applyShared(context: Context, answers: boolean): Promise<void> {
+  if (!isManaged(context)) return;
+  const problems: string[] = [];
+  try {
+    if ((await outdatedFile(context)) !== undefined)
+      await locked(context, async () => problems.push(...(await writeFiles(context, answers))));
+  } catch (error) {
+    problems.push(`the shared configuration is not applied: ${(error as Error).message}`);
+  }
+  if (problems.length > 0) writeRunFile(refusalFile(context), problems.join('\n'));
+  else rmSync(refusalFile(context), { force: true });
+}
+
+/** Returns why the parameters cannot be applied on this node, without applying them. @throws AgentError */
+export async function sharedProblem(context: Context): Promise<string | undefined> {
+  const { hba } = await sectionsOf(context);
+  let problem = overrideWarnings(context)[0];
+  await locked(context, async () => {
+    problem ??= await checkSettings(context);
+    if (!hba.has(rulesOf(context))) problem ??= await tryRules(context, hba, false);
+  });
+  return problem;
+}
+
+/** Returns a file whose section differs from the parameters. @throws AgentError */
+export async function outdatedFile(context: Context): Promise<string | undefined> {
+  const { settings, hba, passwords } = await sectionsOf(context);
+  if (!passwords.has(passwordLines(context))) return passwords.path;
+  if (!settings.has(settingLines(context))) return settings.path;
+  return hba.has(rulesOf(context)) && !existsSync(backupOf(hba)) ? undefined : hba.path;
+}
+
+/** Returns what keeps the shared configuration from taking effect on this node. */
+export function sharedWarnings(context: Context): string[] {
+  const { settings, hba } = context.parameters;
+  if (!isManaged(context))
+    return settings || hba
+      ? ['the parameters settings and hba have no effect without replication_password']
+      : [];
+  const refused = unlessAbsent(() => readFileSync(refusalFile(context), 'utf8'))?.split('\n') ?? [];
+  return [...refused, ...overrideWarnings(context)];
+}
+
+function overrideWarnings(context: Context): string[] {
+  const local = new Map(settingsIn(join(context.parameters.pgdata, AUTO_CONF)));
+  // The agent itself removes its limit for slots once it sees another.
+  return [...settingsOf(context)]
+    .filter(([name, value]) => name !== 'max_slot_wal_keep_size' && (local.get(name) ?? value) !== value)
+    .map(
+      ([name]) => `${AUTO_CONF} overrides the shared setting ${name}: run ALTER SYSTEM RESET ${name} there`,
+    );
+}
+
+async function writeFiles(context: Context, answers: boolean): Promise<string[]> {
+  const { settings, hba, passwords } = await sectionsOf(context);
+  const problems: string[] = [];
+  const before = [settings.lines, hba.lines].join();
+  const isMoved = !settings.has(settings.lines) || !hba.has(hba.lines);
+  if (!passwords.has(passwordLines(context))) passwords.write(passwordLines(context));
+  if (!settings.has(settingLines(context))) {
+    const problem = await checkSettings(context);
+    if (problem === undefined) settings.write(settingLines(context));
+    else problems.push(`the shared settings are not applied: ${problem}`);
+    if (settings.lines.length === 0) settings.write([LISTEN]);
+  }
+  // A power failure has interrupted a trial.
+  if (existsSync(backupOf(hba))) renameSync(backupOf(hba), hba.path);
+  const own = agentRules(context);
+  const accepted = [...own, ...hba.lines.slice(own.length)];
+  if (!hba.has(accepted)) hba.write(accepted);
+  const problem = answers && !hba.has(rulesOf(context)) ? await tryRules(context, hba, true) : undefined;
+  if (problem !== undefined) problems.push(`the shared access rules are not applied: ${problem}`);
+  const pid = postmasterPid(context.parameters.pgdata);
+  if (pid !== undefined && (isMoved || before !== [settings.lines, hba.lines].join()))
+    signalAll([pid], 'SIGHUP');
+  return problems;
+}
+
+/** Returns why the parameter `settings` cannot be applied. This needs no running server. */
+export async function checkSettings(context: Context): Promise<string | undefined> {
+  const { settings: section } = await sectionsOf(context);
+  const malformed = sharedEntriesIn(context.parameters.settings).find((each) => !parseSharedSetting(each));
+  if (malformed !== undefined) return `"${malformed}" is not of the form NAME=VALUE`;
+  return settingsProblem(context, settingsOf(context), { section, lines: settingLines(context) });
+}
+
+/** Has the server parse the rules, which it can do only in the real file. Returns its first complaint. */
+async function tryRules(context: Context, hba: ManagedSection, keeps: boolean): Promise<string | undefined> {
+  const rules = rulesOf(context);
+  const continued = rules.find((each) => each.endsWith('\\'));
+  if (continued !== undefined) return `"${continued}" must not end with a backslash`;
+  hba.write(hba.lines, backupOf(hba));
+  hba.write(rules);
+  const error = await query(context, RULE_ERROR).catch(({ message }: Error) => `0 ${message}`);
+  if (error === '' && keeps) rmSync(backupOf(hba));
+  else renameSync(backupOf(hba), hba.path);
+  if (error === '') return undefined;
+  const line = hba.textWith(rules).split('\n')[Number.parseInt(error, 10) - 1];
+  return `${error.replace(/^\d+ /, '')}${line ? ` in "${line}"` : ''}`;
+}
+
+function settingsOf({ parameters }: Context): Map<string, string> {
+  return sharedSettingsIn(parameters.settings);
+}
+
+function settingLines(context: Context): string[] {
+  const lines = [...settingsOf(context)].map(
+    ([name, value]) => `${name} = '${value.replace(/['\\]/g, '$&$&')}'`,
+  );
+  return [LISTEN, ...lines];
+}
+
+/** These come first, so that no other rule can lock out the agent or a replica. */
+function agentRules({ parameters: { user, replication_user: replicator } }: Context): string[] {
+  return [
+    `local all "${user}" peer`,
+    `host replication "${replicator}" all scram-sha-256`,
+    `host postgres "${replicator}" all scram-sha-256`,
+  ];
+}
+
+function rulesOf(context: Context): string[] {
+  return [...agentRules(context), ...sharedEntriesIn(context.parameters.hba)];
+}
+
+function passwordLines({ parameters }: Context): string[] {
+  const fields = [parameters.replication_user, parameters.replication_password ?? ''];
+  return [`*:*:*:${fields.map((each) => each.replace(/[:\\]/g, '\\$&')).join(':')}`];
+}
+
+async function sectionsOf(
+  context: Context,
+): Promise<Record<'settings' | 'hba' | 'passwords', ManagedSection>> {
+  const owner = statSync(context.parameters.pgdata);
+  const common = { resource: resourceIdOf(context.instance), owner };
+  return {
+    settings: new ManagedSection(mainFile(context), { ...common, place: 'last' }),
+    hba: new ManagedSection(hbaFile(context), { ...common, place: 'first' }),
+    passwords: await passwordSection(context, owner),
+  };
+}
+
+/** Lets a node that has no data yet log in to the primary. @throws AgentError */
+export async function writePassword(context: Context, owner: { uid: number; gid: number }): Promise<void> {
+  const section = await passwordSection(context, owner);
+  if (!section.has(passwordLines(context))) section.write(passwordLines(context));
+}
+
+async function passwordSection(
+  context: Context,
+  owner: { uid: number; gid: number },
+): Promise<ManagedSection> {
+  const home =
+    homes.get(owner.uid) ?? (await context.runChecked('getent', ['passwd', `${owner.uid}`])).split(':')[5];
+  if (!home) throw new AgentError(`the user ${owner.uid} has no home directory for .pgpass`);
+  homes.set(owner.uid, home);
+  return new ManagedSection(join(home, '.pgpass'), {
+    resource: resourceIdOf(context.instance),
+    place: 'first',
+    owner,
+  });
+}
+
+async function locked(context: Context, task: () => Promise<unknown>): Promise<void> {
+  mkdirSync(context.runFolder, { recursive: true });
+  // One lock serves all resources, because they may share .pgpass.
+  const lock = join(context.runFolder, 'postgres-shared.lock');
+  if (!(await withFileLock(lock, async () => void (await task()))))
+    throw new AgentError('another action is changing the configuration files');
+}
+
+function backupOf({ path }: ManagedSection): string {
+  return `${path}.holdfast-previous`;
+}
+
+function refusalFile({ runFolder, instance }: Context): string {
+  return join(runFolder, `postgres-${resourceIdOf(instance)}.refused`);
+}
