@@ -52,14 +52,14 @@ export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './databa
 export { createDatabase } from './database/create-database.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';
+export { displayedDatabases } from './database/displayed-databases.ts';
 export { formatDatabase } from './database/format-database-status.ts';
 export { poolerInstructions } from './database/pooler-instructions.ts';
 export {
+  type DatabaseView,
   databaseAsJson,
   parametersOf,
   readDatabases,
-  withForecast,
-  withMaintenance,
 } from './database/read-databases.ts';
 export { reinitReplica } from './database/restart-instance.ts';
 export {

@@ -5,6 +5,8 @@ const RESOURCE_ACTIONS = {
   start: { label: 'Start', isHard: false },
   stop: { label: 'Stop', isHard: true },
   restart: { label: 'Restart', isHard: true },
+  rollingRestart: { label: 'Rolling restart', isHard: true },
+  switchover: { label: 'Switch over', isHard: true },
   move: { label: 'Move', isHard: false },
   clear: { label: 'Clear move', isHard: false },
   cleanup: { label: 'Clean up', isHard: false },
@@ -29,7 +31,7 @@ export type OperatorAction =
       readonly about: 'resource';
       readonly kind: ResourceActionKind;
       readonly name: string;
-      /** The target node of a `move`. If absent, the resource moves away from its current node. */
+      /** The target node of a `move` or `switchover`. If absent, the command chooses one. */
       readonly to?: string;
     }
   | { readonly about: 'member'; readonly kind: NodeActionKind; readonly name: string };
@@ -43,12 +45,20 @@ export function isDisruptive({ about, kind }: OperatorAction): boolean {
   return (about === 'resource' ? RESOURCE_ACTIONS[kind] : NODE_ACTIONS[kind]).isHard;
 }
 
+/** Returns true for a `db` command, which takes several steps and reports each. */
+export function isProcedure({ kind }: OperatorAction): boolean {
+  return kind === 'rollingRestart' || kind === 'switchover';
+}
+
 /** Returns the `holdfast` arguments that perform an action. */
 export function actionArguments(action: OperatorAction): string[] {
   const { name } = action;
   if (action.about === 'member')
     return action.kind === 'ready' ? ['node', 'maintenance', name, 'off'] : ['node', action.kind, name];
   if (action.kind === 'ready') return ['resource', 'maintenance', name, 'off'];
+  if (action.kind === 'rollingRestart') return ['db', 'restart', name];
+  if (action.kind === 'switchover')
+    return ['db', 'switchover', name, ...(action.to === undefined ? [] : ['--to', action.to])];
   const to = action.kind === 'move' && action.to !== undefined ? [action.to] : [];
   return ['resource', action.kind, name, ...to];
 }
@@ -60,7 +70,7 @@ export function actionForArguments(args: readonly string[]): OperatorAction | un
   const known = noun === 'resource' ? RESOURCE_ACTIONS : noun === 'node' ? NODE_ACTIONS : {};
   if (name === undefined || !Object.hasOwn(known, kind)) return undefined;
   const action = { about: noun === 'node' ? 'member' : 'resource', kind, name } as OperatorAction;
-  return actionArguments(action).length === args.length ? action : undefined;
+  return !isProcedure(action) && actionArguments(action).length === args.length ? action : undefined;
 }
 
 /** Formats `holdfast` arguments as a shell command line. */

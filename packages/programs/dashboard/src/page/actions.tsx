@@ -4,40 +4,57 @@ import {
   actionLabel,
   commandText,
   isDisruptive,
+  isProcedure,
   type OperatorAction,
 } from '../actions/operator-action.ts';
 import type { ClusterView } from '../view/cluster-view.ts';
-import { availableActions, destinationsFor, type Subject } from './available-actions.ts';
+import { availableActions, destinationsFor, replicaNodes, type Subject } from './available-actions.ts';
 import { Command } from './command.tsx';
+import type { DatabaseKnowledge } from './database-knowledge.ts';
 import type { ActionResult, LiveCluster } from './live-cluster.ts';
 
 export interface ActionsProps {
   readonly subject: Subject;
   readonly view: ClusterView;
   readonly cluster: LiveCluster;
+  readonly knowledge: DatabaseKnowledge;
 }
 
 type Step =
   | { readonly kind: 'choosing' }
   | { readonly kind: 'forecasting'; readonly deed: OperatorAction }
   | { readonly kind: 'forecast'; readonly deed: OperatorAction; readonly result: ActionResult }
-  | { readonly kind: 'doing'; readonly deed: OperatorAction }
+  | { readonly kind: 'doing'; readonly deed: OperatorAction; readonly progress: readonly string[] }
   | { readonly kind: 'done'; readonly deed: OperatorAction; readonly result: ActionResult }
-  | { readonly kind: 'failed'; readonly deed: OperatorAction; readonly problem: string };
+  | {
+      readonly kind: 'failed';
+      readonly deed: OperatorAction;
+      readonly problem: string;
+      readonly progress: readonly string[];
+    };
 
 /** The actions on a resource or node. Each is previewed first and runs only after confirmation. */
-export function Actions({ subject, view, cluster }: ActionsProps) {
+export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
   const [step, setStep] = useState<Step>({ kind: 'choosing' });
   const submit = async (kind: 'forecast' | 'deed', action: OperatorAction) => {
     const isForecast = kind === 'forecast';
-    setStep({ kind: isForecast ? 'forecasting' : 'doing', deed: action });
+    let progress: readonly string[] = [];
+    const onLine = (line: string) => {
+      progress = [...progress, line];
+      setStep({ kind: 'doing', deed: action, progress });
+    };
+    setStep(isForecast ? { kind: 'forecasting', deed: action } : { kind: 'doing', deed: action, progress });
     try {
-      const result = await cluster.post<ActionResult>(kind, action);
+      const result =
+        !isForecast && isProcedure(action)
+          ? await cluster.runProcedure(action, onLine)
+          : await cluster.post<ActionResult>(kind, action);
       setStep({ kind: isForecast ? 'forecast' : 'done', deed: action, result });
     } catch (error) {
       setStep({
         kind: 'failed',
         deed: action,
+        progress,
         problem: error instanceof Error ? error.message : String(error),
       });
     }
@@ -50,6 +67,9 @@ export function Actions({ subject, view, cluster }: ActionsProps) {
       <Choices
         subject={subject}
         view={view}
+        knowledge={knowledge}
+        // Another preview would replace the progress, and be replaced by it in turn.
+        isLocked={step.kind === 'doing' && isProcedure(step.deed)}
         chosen={'deed' in step ? step.deed : undefined}
         onChoose={(action) => void submit('forecast', action)}
       />
@@ -60,15 +80,14 @@ export function Actions({ subject, view, cluster }: ActionsProps) {
   );
 }
 
-interface ChoicesProps extends Pick<ActionsProps, 'subject' | 'view'> {
+interface ChoicesProps extends Pick<ActionsProps, 'subject' | 'view' | 'knowledge'> {
+  readonly isLocked: boolean;
   readonly chosen: OperatorAction | undefined;
   readonly onChoose: (action: OperatorAction) => void;
 }
 
-function Choices({ subject, view, chosen, onChoose }: ChoicesProps) {
-  const [to, setTo] = useState('');
-  const choices = availableActions(subject, view);
-  const destinations = destinationsFor(subject, view);
+function Choices({ subject, view, knowledge, isLocked, chosen, onChoose }: ChoicesProps) {
+  const [targets, setTargets] = useState<Readonly<Record<string, string>>>({});
   const buttonFor = (action: OperatorAction) => (
     <button
       type="button"
@@ -79,29 +98,36 @@ function Choices({ subject, view, chosen, onChoose }: ChoicesProps) {
       {actionLabel(action)}
     </button>
   );
+  const withTarget = (action: OperatorAction, nodes: readonly string[], anyText: string) => {
+    // After a switchover, the node that was selected is no longer among the choices.
+    const to = nodes.find((name) => name === targets[action.kind]);
+    return (
+      <span key={action.kind} class="joined">
+        {buttonFor({ ...action, ...(to === undefined ? {} : { to }) })}
+        <select
+          aria-label={`${actionLabel(action)} to`}
+          value={to ?? ''}
+          onChange={({ currentTarget }) => setTargets({ ...targets, [action.kind]: currentTarget.value })}
+        >
+          <option value="">to {anyText}</option>
+          {nodes.map((name) => (
+            <option key={name} value={name}>
+              to {name}
+            </option>
+          ))}
+        </select>
+      </span>
+    );
+  };
   return (
-    <fieldset class="choices" aria-label="Actions">
-      {choices.map((action) =>
-        action.kind === 'move' ? (
-          <span key="move" class="joined">
-            {buttonFor({ ...action, ...(to === '' ? {} : { to }) })}
-            <select
-              aria-label="Move to"
-              value={to}
-              onChange={({ currentTarget }) => setTo(currentTarget.value)}
-            >
-              <option value="">to any other node</option>
-              {destinations.map((name) => (
-                <option key={name} value={name}>
-                  to {name}
-                </option>
-              ))}
-            </select>
-          </span>
-        ) : (
-          buttonFor(action)
-        ),
-      )}
+    <fieldset class="choices" aria-label="Actions" disabled={isLocked}>
+      {availableActions(subject, view, knowledge).map((action) => {
+        if (action.kind === 'move')
+          return withTarget(action, destinationsFor(subject, view), 'any other node');
+        if (action.kind === 'switchover')
+          return withTarget(action, replicaNodes(knowledge), 'the best replica');
+        return buttonFor(action);
+      })}
     </fieldset>
   );
 }
@@ -115,6 +141,7 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: 
   if (step.kind === 'doing')
     return (
       <>
+        <Lines lines={step.progress} />
         <p class="busy">Waiting for the action to complete …</p>
         {command}
       </>
@@ -122,6 +149,7 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: 
   if (step.kind === 'failed')
     return (
       <>
+        <Lines lines={step.progress} />
         <p class="refused">{step.problem}</p>
         {command}
       </>
@@ -170,8 +198,8 @@ function Lines({ lines }: { readonly lines: readonly string[] }) {
           ))}
         </ul>
       )}
-      {sentences.map((line) => (
-        <p key={line} class={steps.length > 0 ? 'quiet' : ''}>
+      {sentences.map((line, at) => (
+        <p key={`${at} ${line}`} class={steps.length > 0 ? 'quiet' : ''}>
           {line}
         </p>
       ))}

@@ -1,5 +1,6 @@
 import type { OperatorAction } from '../actions/operator-action.ts';
 import type { ClusterView, ResourceView } from '../view/cluster-view.ts';
+import { type DatabaseKnowledge, hasDatabaseAgent } from './database-knowledge.ts';
 
 /** The resource or node that the user selected. */
 export interface Subject {
@@ -18,6 +19,7 @@ export function partsOf(name: string, { resources }: Pick<ClusterView, 'resource
 export function availableActions(
   { about, name }: Subject,
   { members, resources }: ClusterView,
+  knowledge: DatabaseKnowledge,
 ): OperatorAction[] {
   if (about === 'member') {
     const member = members.find((each) => each.name === name);
@@ -36,15 +38,37 @@ export function availableActions(
   return [
     { about, name, kind: isStopped ? 'start' : 'stop' },
     ...(runs && !isStopped
-      ? ([
-          { about, name, kind: 'restart' },
-          { about, name, kind: 'move' },
-        ] as const)
+      ? ([...restartActions(name, parts, knowledge), { about, name, kind: 'move' }] as const)
       : []),
     { about, name, kind: 'cleanup' },
     { about, name, kind: parts.every(({ maintenance }) => maintenance) ? 'ready' : 'maintenance' },
     { about, name, kind: 'clear' },
   ];
+}
+
+/** `resource restart` stops all servers at once, so it is not offered for what is or may be a replicated database. */
+function restartActions(
+  name: string,
+  parts: readonly ResourceView[],
+  knowledge: DatabaseKnowledge,
+): OperatorAction[] {
+  const about = 'resource';
+  const plain: OperatorAction[] = [{ about, name, kind: 'restart' }];
+  if (knowledge.kind === 'loading') return [];
+  if (knowledge.kind === 'unknown') return parts.some(hasDatabaseAgent) ? [] : plain;
+  const [database, ...others] = knowledge.databases;
+  if (!database) return plain;
+  if (others.length > 0 || !database.hasProcedures || knowledge.staleness !== undefined) return [];
+  return [
+    { about, name: database.id, kind: 'rollingRestart' },
+    { about, name: database.id, kind: 'switchover' },
+  ];
+}
+
+/** Returns the nodes that a switchover can name. Its preview says whether the replica there is fit. */
+export function replicaNodes(knowledge: DatabaseKnowledge): string[] {
+  const instances = knowledge.kind === 'known' ? (knowledge.databases[0]?.instances ?? []) : [];
+  return instances.filter(({ isPrimary }) => !isPrimary).map(({ node }) => node);
 }
 
 /** Returns the nodes that a resource could move to: those that are online and do not run it already. */

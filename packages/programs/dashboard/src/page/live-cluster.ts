@@ -1,3 +1,4 @@
+import type { OperatorAction } from '../actions/operator-action.ts';
 import type { ClusterView, StoryView, TimelineView } from '../view/cluster-view.ts';
 import type { FreshnessInput } from './data-freshness.ts';
 import { readStream } from './event-reader.ts';
@@ -87,6 +88,21 @@ export class LiveCluster {
     const body = (await response.json()) as T & ErrorBody;
     if (response.ok) return body;
     throw Object.assign(new Error(refusalText(body)), { code: body.code, line: body.position?.line });
+  }
+
+  /** Runs a `db` command, and passes on its output while it runs. @throws Error if there is no result */
+  async runProcedure(action: OperatorAction, onLine: (line: string) => void): Promise<ActionResult> {
+    const response = await this.#fetch('POST /api/procedure', action).catch(() => undefined);
+    if (response && !response.ok) throw new Error(refusalText((await response.json()) as ErrorBody));
+    try {
+      for await (const { event, data } of response?.body ? readStream(response.body, IDLE_TIMEOUT_MS) : []) {
+        if (event === 'result') return JSON.parse(data) as ActionResult;
+        if (event === 'line') onLine(JSON.parse(data) as string);
+      }
+    } catch {
+      // A broken stream says as little about the outcome as one that ends early.
+    }
+    throw new Error('The connection was lost, so the outcome is unknown. The command may still be running.');
   }
 
   /** Switches to another node's dashboard, passing the session key in the URL fragment so no server sees it. */

@@ -2,12 +2,13 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { ClusterView, MemberView } from '../view/cluster-view.ts';
 import { Actions, type ActionsProps } from './actions.tsx';
 import { partsOf, type Subject } from './available-actions.ts';
+import { Databases, useDatabases } from './database-details.tsx';
 import { Failure } from './failure.tsx';
 import { stateOf } from './matrix-rows.ts';
 import { NodeSections } from './node-details.tsx';
 import { ResourceSections } from './resource-details.tsx';
 
-export interface PanelProps extends ActionsProps {
+export interface PanelProps extends Omit<ActionsProps, 'knowledge'> {
   readonly onChoose: (subject: Subject | undefined) => void;
 }
 
@@ -17,6 +18,8 @@ export function Panel({ subject, view, cluster, onChoose }: PanelProps) {
   const close = useRef<HTMLButtonElement>(null);
   const { about, name } = subject;
   const member = about === 'member' ? view.members.find((each) => each.name === name) : undefined;
+  const parts = about === 'resource' ? partsOf(name, view) : [];
+  const knowledge = useDatabases(parts, cluster);
   useEffect(() => dialog.current?.showModal(), []);
   // Following the graph replaces the element that has the focus.
   useEffect(() => close.current?.focus(), [name]);
@@ -35,9 +38,10 @@ export function Panel({ subject, view, cluster, onChoose }: PanelProps) {
       </form>
       <div key={`${about} ${name}`}>
         {about === 'member' ? <NodeState member={member} /> : <ResourceState name={name} view={view} />}
-        <Actions subject={subject} view={view} cluster={cluster} />
+        <Databases parts={parts} knowledge={knowledge} />
+        <Actions subject={subject} view={view} cluster={cluster} knowledge={knowledge} />
         {member && <NodeSections member={member} view={view} cluster={cluster} onChoose={onChoose} />}
-        {about === 'resource' && partsOf(name, view).length > 0 && (
+        {parts.length > 0 && (
           <ResourceSections name={name} view={view} cluster={cluster} onChoose={onChoose} />
         )}
       </div>

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
 import { HoldfastError } from '@holdfast/client';
 
 export interface CommandRunnerOptions {
@@ -11,6 +12,13 @@ export interface CommandResult {
   readonly lines: readonly string[];
   /** The lines of standard error: warnings, or the error with its suggested fix. */
   readonly complaints: readonly string[];
+}
+
+export interface RunOptions {
+  /** Called with each line of standard output as soon as it is complete. */
+  readonly onLine?: (line: string) => void;
+  /** @default 20 minutes */
+  readonly timeoutMs?: number;
 }
 
 /** Limits on concurrent commands, in total and per user, so that one user cannot keep others from fencing. */
@@ -33,25 +41,37 @@ export class CommandRunner {
     this.#options = options;
   }
 
+  get isBusy(): boolean {
+    return this.#running.length > 0;
+  }
+
   /** @param environment selects the node's socket and the user's token @throws HoldfastError TOO_MANY_REQUESTS */
-  run(args: readonly string[], environment: Readonly<Record<string, string>>): Promise<CommandResult> {
+  run(
+    args: readonly string[],
+    environment: Readonly<Record<string, string>>,
+    options: RunOptions = {},
+  ): Promise<CommandResult> {
     const userToken = environment.HOLDFAST_TOKEN;
     if (this.#running.length >= MAX_COMMANDS)
       throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_COMMANDS });
     if (this.#running.filter((each) => each === userToken).length >= MAX_COMMANDS_PER_USER)
       throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_COMMANDS_PER_USER });
     this.#running.push(userToken);
-    return this.#spawn(args, environment).finally(() => {
+    return this.#spawn(args, environment, options).finally(() => {
       this.#running.splice(this.#running.indexOf(userToken), 1);
     });
   }
 
-  #spawn(args: readonly string[], environment: Readonly<Record<string, string>>): Promise<CommandResult> {
+  #spawn(
+    args: readonly string[],
+    environment: Readonly<Record<string, string>>,
+    { onLine, timeoutMs = TIMEOUT_MS }: RunOptions,
+  ): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
       const child = spawn(this.#options.program, [...args], {
         stdio: ['ignore', 'pipe', 'pipe'],
         env: { ...process.env, ...environment, NO_COLOR: '1' },
-        timeout: TIMEOUT_MS,
+        timeout: timeoutMs,
         killSignal: 'SIGKILL',
       });
       const texts = { stdout: '', stderr: '' };
@@ -60,9 +80,12 @@ export class CommandRunner {
           if (texts[name].length < MAX_CHARS) texts[name] += part;
         });
       child.once('error', reject);
-      child.once('close', (code) =>
-        resolve({ ok: code === 0, lines: linesOf(texts.stdout), complaints: linesOf(texts.stderr) }),
-      );
+      if (onLine) createInterface({ input: child.stdout }).on('line', onLine);
+      child.once('close', (code, signal) => {
+        const killed = signal ? [`the command was ended by ${signal}, and its outcome is unknown`] : [];
+        const complaints = [...linesOf(texts.stderr), ...killed];
+        resolve({ ok: code === 0, lines: linesOf(texts.stdout), complaints });
+      });
     });
   }
 }

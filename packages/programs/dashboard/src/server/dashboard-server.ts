@@ -6,6 +6,7 @@ import type { Authenticator, DashboardUser } from './authenticator.ts';
 import type { ClusterFeed, FeedItem } from './cluster-feed.ts';
 import type { CommandRunner } from './command-runner.ts';
 import { EditSessions } from './edit-sessions.ts';
+import { streamProcedure } from './procedure-stream.ts';
 import { SignInRateLimiter } from './sign-in-rate-limiter.ts';
 import type { StaticFile } from './static-files.ts';
 import type { TaskRunner } from './task-runner.ts';
@@ -36,6 +37,10 @@ async function readJsonBody(request: IncomingMessage, limit = LIMIT_BYTES): Prom
 /** Has the daemon check an empty change, which it refuses to a user who may change nothing. @throws HoldfastError */
 async function requireWriteAccess(connection: Connection): Promise<void> {
   await new ControlClient(connection).change({ change: { operations: [] }, dryRun: true, force: true });
+}
+
+function environmentOf({ socketPath, token }: Connection): Record<string, string> {
+  return { HOLDFAST_SOCKET: socketPath, ...(token === undefined ? {} : { HOLDFAST_TOKEN: token }) };
 }
 
 export interface DashboardServerOptions {
@@ -112,6 +117,14 @@ export class DashboardServer {
         );
       case 'POST /api/deed':
         return respond((connection, body) => this.#run(connection, actionArguments(parseAction(body))));
+      case 'POST /api/procedure':
+        return this.#withUser(request, response, async (dashboardUser) => {
+          const action = parseAction(await readJsonBody(request));
+          const environment = environmentOf(this.#connectionOf(dashboardUser));
+          return streamProcedure(this.#options.runner, action, environment, response);
+        });
+      case 'POST /api/database/details':
+        return respond((connection) => this.#options.tasks.run('databaseDetails', connection, undefined));
       case 'POST /api/acknowledge':
         return respond((connection, body) =>
           this.#run(connection, ['alert', 'acknowledge', parseName(body)]),
@@ -188,15 +201,11 @@ export class DashboardServer {
   }
 
   async #run(
-    { socketPath, token }: Connection,
+    connection: Connection,
     args: readonly string[],
     flags: readonly string[] = [],
   ): Promise<unknown> {
-    const environment = {
-      HOLDFAST_SOCKET: socketPath,
-      ...(token === undefined ? {} : { HOLDFAST_TOKEN: token }),
-    };
-    const result = await this.#options.runner.run([...args, ...flags], environment);
+    const result = await this.#options.runner.run([...args, ...flags], environmentOf(connection));
     return { command: commandText(args), ...result };
   }
 

@@ -33,6 +33,9 @@ const PEER_REFRESH_MS = 30_000;
 const RENEWAL_CHECK_MS = 30_000;
 const MAX_FEEDS = 60;
 
+const runner = new CommandRunner({
+  program: fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url)),
+});
 let server: Promise<Server> | undefined;
 let taken = 0;
 let connections = 0;
@@ -58,12 +61,18 @@ function acceptConnection(socket: Socket): void {
   connections += 1;
   socket.once('close', () => {
     connections -= 1;
-    if (connections === 0) idle = setTimeout(() => process.send?.({ taken }), IDLE_MS);
+    if (connections === 0) idle = setTimeout(reportIdle, IDLE_MS);
   });
   void server?.then(
     (each) => each.emit('connection', socket),
     () => socket.destroy(),
   );
+}
+
+/** Lets the daemon end this process, but not while a command such as a rolling restart outlasts its browser. */
+function reportIdle(): void {
+  if (runner.isBusy) idle = setTimeout(reportIdle, IDLE_MS);
+  else process.send?.({ taken });
 }
 
 async function serve(settings: Settings): Promise<Server> {
@@ -91,9 +100,7 @@ async function serve(settings: Settings): Promise<Server> {
   const dashboardServer = new DashboardServer({
     files: readStaticFiles(new URL('./page/', import.meta.url)),
     authenticator: new TokenAuthenticator(clientFor),
-    runner: new CommandRunner({
-      program: fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url)),
-    }),
+    runner,
     tasks: new TaskRunner(new URL('./tasks.mjs', import.meta.url)),
     feedOf,
     isOwnHost: hostHeaderMatcher(address),

@@ -129,6 +129,27 @@ describe('the dashboard server', () => {
   });
 
   it.each([
+    [{ kind: 'rollingRestart' }, 'db restart pg'],
+    [{ kind: 'switchover' }, 'db switchover pg'],
+    [{ kind: 'switchover', to: 'n2' }, 'db switchover pg --to n2'],
+  ])('previews and streams %j as `%s`', async (fields, line) => {
+    const key = await signedIn();
+    const action = { about: 'resource', name: 'pg', ...fields };
+    expect(JSON.parse((await send('POST /api/forecast', key, action)).text).lines).toEqual([
+      `${line} --dry-run`,
+    ]);
+    const result = { command: `holdfast ${line}`, ok: true, lines: [line], complaints: [] };
+    expect((await send('POST /api/procedure', key, action)).text).toBe(
+      `event: line\ndata: "${line}"\n\nevent: result\ndata: ${JSON.stringify(result)}\n\n`,
+    );
+  });
+
+  it.each([{ kind: 'stop' }, { kind: 'switchover', to: '--json' }])('does not stream %j', async (fields) => {
+    const action = { about: 'resource', name: 'pg', ...fields };
+    expect((await send('POST /api/procedure', await signedIn(), action)).status).toBe(400);
+  });
+
+  it.each([
     { about: 'resource', kind: 'stop', name: '--all' },
     { about: 'resource', kind: 'delete', name: 'web' },
     { about: 'resource', kind: 'toString', name: 'web' },
@@ -142,6 +163,8 @@ describe('the dashboard server', () => {
   it.each([
     'resource/why',
     'resource/details',
+    'database/details',
+    'procedure',
     'configuration/open',
     'configuration/preview',
     'configuration/apply',

@@ -1,12 +1,4 @@
-import {
-  databaseAsJson,
-  formatDatabase,
-  paint,
-  readDatabases,
-  wantsColour,
-  withForecast,
-  withMaintenance,
-} from '@holdfast/admin';
+import { databaseAsJson, displayedDatabases, formatDatabase, paint, wantsColour } from '@holdfast/admin';
 import { escapeControlCharactersDeep, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -20,15 +12,7 @@ export class DbStatus extends HoldfastCommand {
   override async run(): Promise<readonly unknown[]> {
     const { args, flags } = await this.parse(DbStatus);
     const nowMs = Date.now();
-    const client = this.client(flags);
-    const reader = this.reader(flags);
-    const [state, status] = await Promise.all([reader.state(), client.status()]);
-    const all = (state ? readDatabases(state, nowMs) : []).map((each) =>
-      // Old reports prove nothing about the replicas, and without a leader none of them would be promoted.
-      reader.staleness
-        ? { ...each, safeToLose: [] }
-        : withForecast(withMaintenance(each, status, nowMs), status),
-    );
+    const all = (await displayedDatabases(this.client(flags), this.reader(flags), nowMs)) ?? [];
     const databases = all.filter(({ id }) => args.id === undefined || id === args.id);
     if (args.id !== undefined && databases.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'replicated database', id: args.id });
