@@ -29,7 +29,7 @@ const PRODUCT = [
 ];
 /** The Debian packages of the programs that the tests run Holdfast with, or compare it to. */
 const PROGRAMS = `systemd resource-agents fence-agents pacemaker corosync crmsh pcs keepalived postgresql-[0-9][0-9] mariadb-server
-redis-server pgbouncer patroni nginx haproxy podman libvirt-daemon qemu-system-x86 ansible-core puppet-agent apt dnf`;
+redis-server pgbackrest pgbouncer patroni nginx haproxy podman libvirt-daemon qemu-system-x86 ansible-core puppet-agent apt dnf`;
 
 /** @type {(program: string, ...args: string[]) => string} */
 const outputOf = (program, ...args) =>

@@ -17,6 +17,7 @@ export interface GuideStep {
 const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\s+/g, ' '],
   [/\bhf1\.\S+/g, 'TOKEN'],
+  [/(?<=:)[0-9a-f]{32}(?=@)/g, 'PASSWORD'],
   [/\bsince [^(]*\([^)]*\)/g, 'since TIME'],
   [/\b\d+(\.\d+)? m?s\b/g, 'DURATION'],
   [/\b\d+(\.\d+){3}\b/g, 'IP'],

@@ -148,6 +148,7 @@ describe('docs/openapi.json against real daemons', () => {
       n1.machines(agents, { secrets: true }),
       n1.pullImage({ node: 'n2', runtime: 'podman', image: '-invalid', pull: false }),
       n1.reload({ resource: 'web', node: 'n2' }),
+      n1.databaseSetup({ node: 'n2', engine: 'postgres', resource: 'pg', step: 'unknown', parameters: {} }),
       n1.testAlerts(),
     ]);
     // The example's web server stands for an object store that fails the test.

@@ -32,7 +32,7 @@ describe.skipIf(reason)('a PostgreSQL primary with an outdated replica, on two n
     );
     await m1.holdfast('configure delete trials trial --force');
     await m1.holdfast('node standby m1 --yes');
-    await databases.follow('Set up PostgreSQL', m1);
+    await databases.follow('Set up PostgreSQL by hand', m1);
     const waiting = await until('the explanation', 60_000, async () => {
       const text = await m1.holdfast('db status').catch((error: Error) => error.message);
       return text.includes('clone-max') && text;

@@ -79,7 +79,7 @@ describe.skipIf(reason)("PostgreSQL under Patroni, on Debian's layout", () => {
       await each.script(
         "sed -i '1i host all,replication postgres 10.77.0.0/16 trust' /etc/postgresql/15/main/pg_hba.conf",
       );
-    await databases.follow('Set up PostgreSQL', m1);
+    await databases.follow('Set up PostgreSQL by hand', m1);
     const [first, second] = await databases.healthy();
     await writesContinue();
     // Patroni has left its replication settings in postgresql.conf, so try each server in the other role.

@@ -31,7 +31,7 @@ describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's lay
 
   test('adopt a single server', async () => {
     await databases.sql(cluster.machine('m1'), 'create table t as select 1');
-    await databases.follow('Set up PostgreSQL', cluster.machine('m1'));
+    await databases.follow('Set up PostgreSQL by hand', cluster.machine('m1'));
     await expectRows('1');
   });
 

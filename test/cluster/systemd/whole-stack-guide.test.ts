@@ -1,34 +1,21 @@
 // @module-tag soak
 // @module-tag exclusive
 
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { GuideReader } from '../../harness/containers/guide-reader.ts';
 import { installedMachinesSkipReason, SystemdCluster } from '../../harness/containers/systemd-cluster.ts';
-import { missingLines, readGuide, stepsOf } from '../../harness/guide-steps.ts';
-import { POSTGRES_VERSION } from '../../harness/postgres-version.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
-import { addressOf } from '../../harness/rack/switch.ts';
 import { until } from '../../harness/timing.ts';
 
 const reason = installedMachinesSkipReason();
 if (reason) console.warn(`the guide to a whole stack: skipped, ${reason}`);
 
 const PAGE = 'whole-stack.md';
-const POWER =
-  'primitive power stonith:fence_rack params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2 m3"';
-
-/** Puts in what the guide leaves to its reader. */
-const adapted = (text: string) =>
-  text
-    .replaceAll('192.0.2.0/24', 'samenet')
-    .replaceAll('192.0.2.10', VIRTUAL_IP)
-    .replaceAll('192.0.2.11', addressOf('public', 101))
-    .replaceAll('/postgresql/15/', `/postgresql/${POSTGRES_VERSION}/`);
 
 describe.skipIf(reason)('the guide to a whole stack, at the default timing', { timeout: 600_000 }, () => {
   const cluster = new SystemdCluster();
-  const onAll = (line: string) => Promise.all(cluster.machines.map((machine) => machine.type(line)));
+  const reader = new GuideReader(cluster);
+  const follow = (heading: string) => reader.follow(PAGE, heading);
   const order = () => cluster.network.run('curl', '--noproxy', '*', '-skfm', '5', `https://${VIRTUAL_IP}/`);
   const subject = () =>
     cluster.network.run(
@@ -45,19 +32,6 @@ describe.skipIf(reason)('the guide to a whole stack, at the default timing', { t
   const siteHost = async () =>
     /on: (\w+)/.exec(await cluster.machine('m1').type('holdfast resource locate web'))![1]!;
 
-  async function follow(heading: string): Promise<void> {
-    const section = readGuide(PAGE, heading);
-    for (const [, path, text = ''] of section.matchAll(/`(\/[^`]+)`:\n\n```text\n(.*?)```/gs)) {
-      writeFileSync(join(cluster.shared, 'file'), adapted(text));
-      await onAll(`install -D -m 644 /mnt/shared/file ${path}`);
-    }
-    for (const step of stepsOf(section)) {
-      const line = `${adapted(step.command)} 2>&1`;
-      const outputs = step.node === 'all' ? await onAll(line) : [await cluster.machine(step.node).type(line)];
-      for (const output of outputs) expect(missingLines(step, output), output).toEqual([]);
-    }
-  }
-
   async function issueCertificate(name: string, nodes: readonly string[]): Promise<void> {
     await cluster
       .machine('m1')
@@ -73,24 +47,14 @@ describe.skipIf(reason)('the guide to a whole stack, at the default timing', { t
 
   beforeAll(async () => {
     await cluster.open();
-    const hosts = [
-      '127.0.0.1 localhost',
-      ...[1, 2, 3].map((each) => `${addressOf('public', each)} m${each}`),
-    ];
-    await onAll(
-      `rm -f /etc/resolv.conf; : > /etc/resolv.conf; printf '${hosts.join('\\n')}\\n' > /etc/hosts`,
-    );
-    const token = /^holdfast cluster join \S+$/m.exec(
-      await cluster.machine('m1').type('holdfast cluster init --name shop'),
-    )![0];
-    for (const node of ['m2', 'm3']) await cluster.machine(node).type(token);
-    await cluster.machine('m1').type(`holdfast configure '${POWER}'`);
+    await reader.onAll('rm -f /etc/resolv.conf; : > /etc/resolv.conf');
+    await reader.formCluster();
   }, 600_000);
 
   afterAll(() => cluster.close());
 
   test('builds a site that survives what its status promises', async () => {
-    await follow('Prepare the database');
+    await follow('Create the database');
     await issueCertificate('first', ['m1', 'm2', 'm3']);
     for (const heading of ['Install the application', 'Start the stack', 'Deploy a version'])
       await follow(heading);

@@ -1,4 +1,4 @@
-import { hasFailed, isOwnDatabaseAgent, OCF, OP_STATUS, PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/model';
+import { isOwnDatabaseAgent, OCF, OP_STATUS, PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 
@@ -54,20 +54,6 @@ export function awaitsFirstResult(job: Job, recurring: Recurring): boolean {
 /** Returns true if the result of a recurring operation differs from the last reported one. */
 export function hasResultChanged({ reported }: Recurring, { rcCode, opStatus }: AgentResult): boolean {
   return reported?.rcCode !== rcCode || reported.opStatus !== opStatus;
-}
-
-/**
- * Returns true if the last reported result of a recurring operation is a failure. One crash can fail successive
- * monitors in different ways before the recovery begins, and must count only once.
- */
-export function hasReportedFailure(recurring: Recurring | undefined): boolean {
-  if (recurring?.reported === undefined) return false;
-  const { opStatus, rcCode } = recurring.reported;
-  return (
-    opStatus !== OP_STATUS.pending &&
-    opStatus !== OP_STATUS.invalid &&
-    hasFailed(opStatus, rcCode, recurring.job.targetRc)
-  );
 }
 
 /** Turns a recurring monitor's "not running", which would release the instance, into a failure that needs a stop. */

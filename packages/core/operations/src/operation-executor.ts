@@ -12,7 +12,6 @@ import { FollowUpRuns } from './follow-up-runs.ts';
 import {
   awaitsFirstResult,
   failIfStartStuck,
-  hasReportedFailure,
   hasResultChanged,
   isDeferredPromotion,
   isProbe,
@@ -28,7 +27,7 @@ import { MonitorScheduler } from './monitor-scheduler.ts';
 import { logNotification, logOperation } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { probeOf } from './persisted-resource.ts';
-import type { Job, ResourceSlot } from './resource-slot.ts';
+import { hasReportedFailure, type Job, type ResourceSlot } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
 import type { AgentOutbox, Runner } from './runner.ts';
 import { startedInstanceOf, timeoutFor } from './started-instance.ts';

@@ -10,7 +10,6 @@ import { parameterDigest } from '@holdfast/policy-engine';
 import type { AgentResult } from '@holdfast/ports';
 import type { FencingToken } from '@holdfast/protocol';
 import { isSameAgent } from './agent-metadata-cache.ts';
-import { hasReportedFailure } from './job-result.ts';
 import { OperationHistory } from './operation-history.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 import {
@@ -288,4 +287,18 @@ function agentAndId({
   type,
 }: Omit<PersistedResource, 'started'>): Omit<PersistedResource, 'started' | 'copy'> {
   return { id, class: standard, ...(provider === undefined ? {} : { provider }), type };
+}
+
+/**
+ * Returns true if the last reported result of a recurring operation is a failure. One crash can fail successive
+ * monitors in different ways before the recovery begins, and must count only once.
+ */
+export function hasReportedFailure(recurring: Recurring | undefined): boolean {
+  if (recurring?.reported === undefined) return false;
+  const { opStatus, rcCode } = recurring.reported;
+  return (
+    opStatus !== OP_STATUS.pending &&
+    opStatus !== OP_STATUS.invalid &&
+    hasFailed(opStatus, rcCode, recurring.job.targetRc)
+  );
 }

@@ -5,6 +5,8 @@ import { HoldfastError } from '@holdfast/model';
 import { type Example, readExample } from './read-example.ts';
 
 const FILE = 'cluster.crm';
+/** The form in which an addition was released before it had a base. */
+const STANDALONE = 'standalone.crm';
 /** The example that `npm start` fills in and runs with daemons on this host. */
 const FOR_DEVELOPMENT = 'first-cluster';
 
@@ -16,11 +18,20 @@ export function exampleNames(): string[] {
     .sort();
 }
 
-/** Loads an example by name. @throws HoldfastError USAGE if it does not exist, FILE_UNREADABLE */
-export function loadExample(name: string): Example {
+/**
+ * Loads an example by name. @throws HoldfastError USAGE if it does not exist, FILE_UNREADABLE
+ * @param given the names of the values at hand. One that only the standalone form has selects that form.
+ */
+export function loadExample(name: string, given: readonly string[] = []): Example {
   const names = exampleNames();
   if (!names.includes(name)) refuseUnknown(name, names);
-  return readExample(name, readFileSync(join(examplesDirectory(), name, FILE), 'utf8'));
+  const read = (file: string) =>
+    readExample(name, readFileSync(join(examplesDirectory(), name, file), 'utf8'));
+  const example = read(FILE);
+  if (!existsSync(join(examplesDirectory(), name, STANDALONE))) return example;
+  const standalone = read(STANDALONE);
+  const has = ({ placeholders }: Example, value: string) => placeholders.some((each) => each.name === value);
+  return given.some((each) => has(standalone, each) && !has(example, each)) ? standalone : example;
 }
 
 /** Returns the directory of an example, including `first-cluster`. @throws HoldfastError USAGE if unknown */

@@ -85,8 +85,8 @@ export class Example extends EditCommand {
   override async run(): Promise<ExampleResult> {
     const { args, flags } = await this.parse(Example);
     if (args.name === undefined) return this.#list();
-    const example = loadExample(args.name);
     const given = await givenValues(flags);
+    const example = loadExample(args.name, [...given.keys()]);
     const isInteractive =
       process.stdin.isTTY === true && process.stderr.isTTY === true && flags.values !== STANDARD_INPUT;
     let prompter: TerminalPrompter | undefined;
