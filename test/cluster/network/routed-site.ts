@@ -41,7 +41,9 @@ export class RoutedSite {
 
   async open(nodes: number): Promise<void> {
     const { cluster } = this;
-    cluster.equip = async (machine) => void (await machine.script(`ip route add default via ${ROUTER}`));
+    // Trackers read the state of a link from sysfs, which must be that of the host's own network namespace.
+    cluster.equip = async (machine) =>
+      void (await machine.script(`mount -t sysfs sysfs /sys; ip route add default via ${ROUTER}`));
     await cluster.open(nodes, { ...SHIPPED_TIMING, balancers: '0.0.0.0' });
     cluster.observer?.stop();
     await this.#client.powerOn();
