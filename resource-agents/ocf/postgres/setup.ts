@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type ActionResult, type AgentContext, AgentError, unlessAbsent } from '@holdfast/agent-sdk';
@@ -27,6 +27,8 @@ import { isReservedSetting } from './setting-checks.ts';
 import { checkSettings, outdatedFile, sharedProblem, sharedWarnings } from './shared-configuration.ts';
 
 const OLDEST_SERIES = 13;
+/** Marks a database that `prepare` has made, so that a repeated command keeps it. */
+const CREATED = 'holdfast-created';
 const CONFIGURATION_FILES = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf'];
 
 type Step = (context: Context, argument: (name: string) => string) => Promise<unknown>;
@@ -34,7 +36,7 @@ type Step = (context: Context, argument: (name: string) => string) => Promise<un
 /** Each step can be repeated, and only `prepare` and those for logins change anything. */
 const STEPS: Readonly<Record<string, Step>> = {
   survey,
-  prepare: (context, argument) => prepare(context, argument('source') === context.nodeName),
+  prepare: (context, argument) => prepare(context, argument('source'), argument('adopts') === 'true'),
   check: async (context) => refuse(await sharedProblem(context)),
   'check-settings': async (context) => refuse(await checkSettings(context)),
   verify,
@@ -71,7 +73,7 @@ async function survey(context: Context): Promise<HostSurvey> {
   const units = await unitHazards(context, ['postgresql*', 'patroni*']);
   refuse(units.find((each) => !(startFile(context) && each.includes(' postgresql.service '))));
   const data = await dataOf(context);
-  if (data === 'unused') refuse(setAsideProblem(directory));
+  if (data === 'unused' && !existsSync(join(directory, CREATED))) refuse(setAsideProblem(directory));
   const settings = new Map(settingsIn(mainFile(context)));
   const port = settings.get('port') ?? '5432';
   const isRunning = postmasterPid(directory) !== undefined;
@@ -108,14 +110,22 @@ async function dataOf(context: Context): Promise<HostSurvey['data']> {
   return (await isUnused(context)) ? 'unused' : 'database';
 }
 
-/** Leaves a stopped database on the source node. On any other, it moves an unused database out of a replica's way. */
-async function prepare(context: Context, isSource: boolean): Promise<{ movedTo?: string }> {
+/**
+ * Leaves a stopped database on the source node, and room for a replica on any other. The source gets a new database
+ * too, because hosts that were cloned from one image have the same system identifier in theirs.
+ */
+async function prepare(context: Context, source: string, adopts: boolean): Promise<{ movedTo?: string }> {
   const { pgdata } = context.parameters;
+  const isSource = source === context.nodeName;
   finishSetAside(pgdata);
   await takeFromSystemd(context);
   const data = await dataOf(context);
-  if (isSource && data === 'empty') await makeDatabase(context, (_, directory) => initdb(context, directory));
-  return !isSource && data === 'unused' ? { movedTo: setAside(pgdata) } : {};
+  if (data === 'database' && !adopts) refuse(`${pgdata} holds data`);
+  if (data === 'database' || (isSource && (adopts || existsSync(join(pgdata, CREATED))) && data === 'unused'))
+    return {};
+  const moved = data === 'unused' ? { movedTo: setAside(pgdata) } : {};
+  if (isSource && !adopts) await makeDatabase(context, (_, directory) => initdb(context, directory));
+  return moved;
 }
 
 async function initdb(context: Context, directory: string): Promise<void> {
@@ -132,6 +142,7 @@ async function initdb(context: Context, directory: string): Promise<void> {
   ];
   const result = await runAsServerUser(context, 'initdb', args, context.remainingMs);
   if (result.code !== 0) throw new AgentError(`initdb failed: ${lastLine(result)}`);
+  writeFileSync(join(directory, CREATED), '', { flag: 'wx', mode: 0o644 });
   // Files in the data directory would take the place of the package's.
   if (configurationFile(context) !== undefined)
     for (const name of CONFIGURATION_FILES) rmSync(join(directory, name));

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import {
   chownSync,
   existsSync,
@@ -59,7 +60,7 @@ export function setAside(directory: string): string {
   const path = realpathSync(directory);
   const destination = `${path}.${asideSuffix()}`;
   try {
-    renameSync(path, destination);
+    renameDirectory(path, destination);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'EBUSY') throw new AgentError(`cannot move ${directory} aside: ${message}`);
@@ -68,6 +69,17 @@ export function setAside(directory: string): string {
   }
   makeLike(path, destination);
   return destination;
+}
+
+/** overlayfs cannot rename a directory of its image. `mv` deletes the original only after it has made a whole copy. */
+function renameDirectory(from: string, to: string): void {
+  try {
+    renameSync(from, to);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EXDEV' || statSync(from).dev !== statSync(dirname(to)).dev)
+      throw error;
+    execFileSync('mv', ['-T', from, to]);
+  }
 }
 
 /** Completes an interrupted `setAside` of a mount point. A server must never start on half of its files. */

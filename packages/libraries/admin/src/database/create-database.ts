@@ -92,6 +92,7 @@ async function configure(
   const prepared = await runOnNodes<{ movedTo?: string }>(procedure, nodes, 'prepare', {
     pgdata: plan.directory,
     source: plan.source,
+    adopts: String(options.adopted !== undefined),
   });
   const problem = problemsIn(prepared);
   if (problem !== undefined) throw new HoldfastError('DATABASE_NOT_CREATED', { id, problem });

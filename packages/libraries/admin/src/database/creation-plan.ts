@@ -39,7 +39,7 @@ export function planCreation(
   return {
     source,
     directory: first.directory,
-    steps: all.map(([node, host]) => `${node}: ${stepOn(host, node === source, source)}`),
+    steps: all.map(([node, host]) => `${node}: ${stepOn(host, node, source, adopted !== undefined)}`),
     settings: formatSharedSettings(settings.filter((each) => !isEverywhere(each))),
     // The order of rules matters, so they are shared all together.
     rules: others.every((own) => own?.rules.join('\n') === rules.join('\n')) ? [] : rules,
@@ -67,10 +67,15 @@ function hostProblem(
   return `${place} holds data that is no replica of ${source}: move it away`;
 }
 
-function stepOn({ data, isRunning, directory }: HostSurvey, isSource: boolean, source: string): string {
+function stepOn(
+  { data, isRunning, directory }: HostSurvey,
+  node: string,
+  source: string,
+  adopts: boolean,
+): string {
   const stop = isRunning ? 'stop the server, and ' : '';
-  if (data === 'database') return `${stop}keep the ${isSource ? 'data' : 'replica'} in ${directory}`;
-  if (isSource)
-    return `${stop}${data === 'empty' ? 'create a database' : 'use the unused database'} in ${directory}`;
-  return `${stop}${data === 'empty' ? '' : 'move the unused database aside to '}copy the data of ${source}`;
+  if (node === source && adopts) return `${stop}keep the data in ${directory}`;
+  if (data === 'database') return `${stop}keep the replica in ${directory}`;
+  const work = node === source ? `create a database in ${directory}` : `copy the data of ${source}`;
+  return `${stop}${data === 'empty' ? '' : 'move the unused database aside to '}${work}`;
 }
