@@ -59,7 +59,7 @@ import {
 } from './rewind.ts';
 import { damageInLog, endOfServerLog } from './server-log.ts';
 import { becomeStandby, isStandby, readServerStatus } from './server-status.ts';
-import { isManaged, writePassword } from './shared-configuration.ts';
+import { applyShared, isManaged, writePassword } from './shared-configuration.ts';
 import { answersQueries, logOf, startServer } from './start-server.ts';
 import { clearWaiting, offerStoppedPrimary } from './stopped-primary.ts';
 import { finishArchiving } from './wal-archive.ts';
@@ -183,6 +183,7 @@ export async function bringUp(first: Context, need: Repair): Promise<void> {
   }
   // The monitors report a server that refuses the agent.
   const facts = await readServerStatus(context).catch(() => undefined);
+  if (facts) await applyShared(context, true);
   await refreshNeverPromoted(context);
   if (facts) await reconcileStandby(context, await readClusterView(context), facts);
 }

@@ -1,7 +1,7 @@
 import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import type { Context } from './parameters.ts';
-import type { ServerStatus } from './server-status.ts';
+import { SESSION_OPTIONS, type ServerStatus } from './server-status.ts';
 import { parseLsn, segmentName } from './wal-position.ts';
 
 /* Queries to the primary, run as `replication_user`. None of them needs a superuser. */
@@ -119,5 +119,11 @@ function runOnPrimary(
   statement: string,
   timeoutMs?: number,
 ): Promise<CommandResult> {
-  return runAsServerUser(context, 'psql', ['-XwAtqc', statement, `${connection} dbname=postgres`], timeoutMs);
+  return runAsServerUser(
+    context,
+    'psql',
+    ['-XwAtqc', statement, `${connection} dbname=postgres`],
+    timeoutMs,
+    { env: { PGOPTIONS: SESSION_OPTIONS } },
+  );
 }

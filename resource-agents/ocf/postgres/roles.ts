@@ -9,6 +9,7 @@ import type { ClusterView } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
 import { REWIND_FUNCTIONS } from './remote-primary.ts';
 import { endpointArguments, localEndpoint, query, type ServerStatus } from './server-status.ts';
+import { isManaged } from './shared-configuration.ts';
 
 /** PostgreSQL's own number of SCRAM iterations. */
 const ITERATIONS = 4096;
@@ -24,7 +25,7 @@ export async function ensureReplicationRole(
   facts: ServerStatus,
 ): Promise<void> {
   const { replication_user: user, replication_password: password } = context.parameters;
-  if (!password || facts.recovery || view.record?.primary !== view.node) return;
+  if (!password || !isManaged(context) || facts.recovery || view.record?.primary !== view.node) return;
   // A fixed salt lets the server tell whether the password has changed.
   const verifier = scramVerifier(password, sha256(`${facts.system} ${user}`).subarray(0, 16));
   const marker = join(context.runFolder, `postgres-${context.instance}.role`);
@@ -54,7 +55,9 @@ export async function createApplication(
   database: string,
   password: string,
 ): Promise<ApplicationLogin> {
-  const own = (await applications(context)).find((each) => each.database === database);
+  const [own] = await applications(context);
+  if (own && own.database !== database)
+    throw new AgentError(`it was created with --database ${own.database}`);
   const { port } = localEndpoint(context);
   if (own?.login) return { ...own, port, isNew: false };
   const exists = `select from pg_database where datname = ${text(database)}`;

@@ -13,6 +13,9 @@ import { walPosition } from './wal-position.ts';
 
 /** Identifies the agent's own sessions. */
 export const APPLICATION_NAME = 'holdfast-agent';
+/** Overrides the server-wide settings that would make the agent's queries fail. No standby is serializable. */
+export const SESSION_OPTIONS =
+  '-c statement_timeout=0 -c lock_timeout=0 -c default_transaction_isolation=read\\ committed';
 /** Matches the errors of a server that has no free connection. */
 const NO_CONNECTION = /too many clients|connection slots/;
 /** A lock on a catalog, as during VACUUM FULL, must end the status query with an error and not with silence. */
@@ -174,9 +177,8 @@ export async function query(
   options = '',
 ): Promise<string> {
   const where = endpointArguments(context);
-  // Override server-wide timeouts, which would make the agent's queries fail.
   const env = {
-    PGOPTIONS: `-c statement_timeout=0 -c lock_timeout=0 ${options}`,
+    PGOPTIONS: `${SESSION_OPTIONS} ${options}`,
     // libpq counts whole seconds, and may give up one of them early.
     PGCONNECT_TIMEOUT: String(Math.ceil(toleranceMs(context) / 1000) + 2),
     PGAPPNAME: APPLICATION_NAME,

@@ -2,6 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join, resolve } from 'node:path';
 import { programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
+import { mainFile, settingsIn } from './configuration-files.ts';
 import type { ManagedSection } from './managed-section.ts';
 import type { Context } from './parameters.ts';
 
@@ -57,18 +58,35 @@ function valueProblem(
     2 * Number(value) >= Number(settings.get('max_connections') ?? 100)
   )
     return `${name} must be less than half of max_connections`;
-  if (/^ssl_\w+_file$/.test(name) && value !== '' && !existsSync(resolve(context.parameters.pgdata, value)))
-    return `${name}: ${value} does not exist`;
-  const library = /_preload_libraries$/.test(name) ? missingLibrary(context, value) : undefined;
+  const absent = neededPaths(context, settings, name).find((each) => !existsSync(each));
+  if (absent !== undefined) return `${name}: ${absent} does not exist`;
+  const library = /_preload_libraries$/.test(name) ? missingLibrary(context, name, value) : undefined;
   return library && `${name}: the library ${library} is not installed`;
 }
 
-function missingLibrary(context: Context, list: string): string | undefined {
+/** Returns the files and directories without which a server with this setting does not start. */
+function neededPaths(context: Context, settings: ReadonlyMap<string, string>, name: string): string[] {
+  const all = new Map([...settingsIn(mainFile(context)), ...settings]);
+  const path = (setting: string, fallback = '') =>
+    resolve(context.parameters.pgdata, all.get(setting) ?? fallback);
+  const isOn = (setting: string) => /^(on|true|yes|1)$/i.test(all.get(setting) ?? '');
+  if (name === 'ssl' && isOn(name))
+    return [path('ssl_cert_file', 'server.crt'), path('ssl_key_file', 'server.key')];
+  if (/^(logging_collector|log_directory)$/.test(name) && isOn('logging_collector'))
+    // The server creates a directory only inside its own.
+    return all.get('log_directory')?.startsWith('/') ? [path('log_directory')] : [];
+  return /^ssl_\w+_file$/.test(name) ? [path(name)] : [];
+}
+
+function missingLibrary(context: Context, setting: string, list: string): string | undefined {
   const directory = ['lib', 'lib64', 'lib/postgresql', '../../lib64/pgsql', 'lib64/pgsql']
     .map((each) => join(programDirectory(context), '..', each))
     .find((each) => existsSync(join(each, 'plpgsql.so')));
   if (directory === undefined) return undefined;
   const isInstalled = (path: string) => existsSync(path) || existsSync(`${path}.so`);
-  const names = list.match(/[^\s,"]+/g) ?? [];
-  return names.find((name) => !isInstalled(resolve(directory, name.replace('$libdir/', ''))));
+  const names = list.split(',').map((each) => each.trim().replaceAll('"', ''));
+  const place = setting.startsWith('local') ? join(directory, 'plugins') : directory;
+  return names.find(
+    (name) => name !== '' && !isInstalled(resolve(place, name.replace(/^\$libdir/, directory))),
+  );
 }

@@ -27,7 +27,7 @@ import { isReservedSetting } from './setting-checks.ts';
 import { checkSettings, outdatedFile, sharedProblem, sharedWarnings } from './shared-configuration.ts';
 
 const OLDEST_SERIES = 13;
-/** Marks a database that `prepare` has made, so that a repeated command keeps it. */
+/** Marks a database that `prepare` has made, and its replicas. A repeated command keeps it. */
 const CREATED = 'holdfast-created';
 const CONFIGURATION_FILES = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf'];
 
@@ -40,7 +40,11 @@ const STEPS: Readonly<Record<string, Step>> = {
   check: async (context) => refuse(await sharedProblem(context)),
   'check-settings': async (context) => refuse(await checkSettings(context)),
   verify,
-  login: (context, argument) => createApplication(context, argument('database'), argument('password')),
+  // An adopted server has its own applications.
+  login: async (context, argument) =>
+    existsSync(join(context.parameters.pgdata, CREATED))
+      ? createApplication(context, argument('database'), argument('password'))
+      : undefined,
   'next-login': (context, argument) => nextLogin(context, argument('password')),
   'confirm-login': (context, argument) => confirmLogin(context, argument('database'), argument('login')),
 };

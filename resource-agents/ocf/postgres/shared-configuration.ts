@@ -25,7 +25,8 @@ const RULE_ERROR = `select line_number || ' ' || coalesce(error, 'invalid rule')
 const homes = new Map<number, string>();
 
 export function isManaged({ parameters }: Context): boolean {
-  return Boolean(parameters.replication_password);
+  // The superuser must not get a password with which it could log in from anywhere.
+  return Boolean(parameters.replication_password) && parameters.replication_user !== parameters.user;
 }
 
 /**
@@ -66,10 +67,12 @@ export async function outdatedFile(context: Context): Promise<string | undefined
 
 /** Returns what keeps the shared configuration from taking effect on this node. */
 export function sharedWarnings(context: Context): string[] {
-  const { settings, hba } = context.parameters;
+  const { settings, hba, replication_password: password } = context.parameters;
   if (!isManaged(context))
-    return settings || hba
-      ? ['the parameters settings and hba have no effect without replication_password']
+    return settings || hba || password
+      ? [
+          'the shared configuration has no effect without replication_password and a replication_user of its own',
+        ]
       : [];
   const refused = unlessAbsent(() => readFileSync(refusalFile(context), 'utf8'))?.split('\n') ?? [];
   return [...refused, ...overrideWarnings(context)];
@@ -104,9 +107,7 @@ async function writeFiles(context: Context, answers: boolean): Promise<string[]>
   if (!hba.has(accepted)) hba.write(accepted);
   const problem = answers && !hba.has(rulesOf(context)) ? await tryRules(context, hba, true) : undefined;
   if (problem !== undefined) problems.push(`the shared access rules are not applied: ${problem}`);
-  const pid = postmasterPid(context.parameters.pgdata);
-  if (pid !== undefined && (isMoved || before !== [settings.lines, hba.lines].join()))
-    signalAll([pid], 'SIGHUP');
+  if (isMoved || before !== [settings.lines, hba.lines].join()) reload(context);
   return problems;
 }
 
@@ -121,13 +122,17 @@ export async function checkSettings(context: Context): Promise<string | undefine
 /** Has the server parse the rules, which it can do only in the real file. Returns its first complaint. */
 async function tryRules(context: Context, hba: ManagedSection, keeps: boolean): Promise<string | undefined> {
   const rules = rulesOf(context);
-  const continued = rules.find((each) => each.endsWith('\\'));
-  if (continued !== undefined) return `"${continued}" must not end with a backslash`;
+  const continued = rules.find((each) => /#|\\$/.test(each.replace(/"[^"]*"/g, '')));
+  if (continued !== undefined) return `"${continued}" must have neither a comment nor a backslash at its end`;
   hba.write(hba.lines, backupOf(hba));
   hba.write(rules);
   const error = await query(context, RULE_ERROR).catch(({ message }: Error) => `0 ${message}`);
   if (error === '' && keeps) rmSync(backupOf(hba));
-  else renameSync(backupOf(hba), hba.path);
+  else {
+    renameSync(backupOf(hba), hba.path);
+    // Another reload may have met the rules on trial.
+    reload(context);
+  }
   if (error === '') return undefined;
   const line = hba.textWith(rules).split('\n')[Number.parseInt(error, 10) - 1];
   return `${error.replace(/^\d+ /, '')}${line ? ` in "${line}"` : ''}`;
@@ -201,6 +206,11 @@ async function locked(context: Context, task: () => Promise<unknown>): Promise<v
   const lock = join(context.runFolder, 'postgres-shared.lock');
   if (!(await withFileLock(lock, async () => void (await task()))))
     throw new AgentError('another action is changing the configuration files');
+}
+
+function reload({ parameters }: Context): void {
+  const pid = postmasterPid(parameters.pgdata);
+  if (pid !== undefined) signalAll([pid], 'SIGHUP');
 }
 
 function backupOf({ path }: ManagedSection): string {

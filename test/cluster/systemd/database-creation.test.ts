@@ -53,6 +53,9 @@ describe.skipIf(reason)('db create on two hosts', { timeout: 400_000 }, () => {
 
   test('adopts a server, whose clients and settings survive its loss', async () => {
     expect(await holdfast(ADOPT)).toContain('the primary is on m2');
+    await expect(
+      holdfast(`db create other --address ${addressOf('public', 102)} --adopt m2`),
+    ).rejects.toThrow(/data directory/);
     await cluster.powerOff(cluster.machine('m2'));
     const url = `postgresql://shop:secret@${VIRTUAL_IP}/postgres?connect_timeout=2`;
     const query = "select *, current_setting('work_mem') from orders";

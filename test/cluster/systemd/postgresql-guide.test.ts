@@ -107,6 +107,9 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
       await holdfast(`resource param pg set settings '${settings}; work_mem=lots'`);
       await shows('db status', /the shared settings are not applied: invalid value/);
       await holdfast(`resource param pg set settings '${settings}'`);
+      await holdfast('db settings --set default_transaction_isolation=serializable');
+      await healthy();
+      await holdfast('db settings --reset default_transaction_isolation');
       const rejections = ['local all all', 'host replication all all', 'host postgres all all'];
       await holdfast(`db access ${rejections.map((each) => `--add "${each} reject"`).join(' ')}`);
       await healthy();

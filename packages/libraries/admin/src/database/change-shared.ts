@@ -31,6 +31,9 @@ export async function changeShared(
   const { client, id } = procedure;
   const problem = problemsIn(await runOnNodes(procedure, state.nodes, 'check', { [name]: value }));
   if (problem !== undefined) throw procedure.refusal(problem);
+  const hosts = parametersOf(state.information, id)('hosts')?.match(/[^\s=]+(?==)/g) ?? [];
+  for (const node of hosts.filter((each) => !state.nodes.includes(each)))
+    procedure.log(`${id} is not running on ${node}, which checks and applies the change when it starts`);
   if (dryRun) return state;
   await editConfiguration(client, (draft) => {
     if (

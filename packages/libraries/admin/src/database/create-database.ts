@@ -5,7 +5,7 @@ import {
   readStatements,
   setResourceValue,
 } from '@holdfast/formats';
-import { HoldfastError, type HostSurvey, resourceValues } from '@holdfast/model';
+import { DELETION_PROTECTION, HoldfastError, type HostSurvey, resourceValues } from '@holdfast/model';
 import { type CommitOptions, editConfiguration } from '../configuration/edit-configuration.ts';
 import { refuseAddressConflict, restrictToNodes } from '../example/place-in-cluster.ts';
 import { nodesOf } from '../status/resource-state.ts';
@@ -18,8 +18,8 @@ export interface CreationOptions {
   readonly address: string;
   /** @default every node that can run resources */
   readonly nodes: readonly string[] | undefined;
-  /** The addresses from which clients may log in, as pg_hba.conf writes them. */
-  readonly clients: readonly string[];
+  /** The addresses from which clients may log in, as pg_hba.conf writes them. @default the nodes' subnets */
+  readonly clients: readonly string[] | undefined;
   readonly directory: string | undefined;
   /** The node whose server is kept. */
   readonly adopted: string | undefined;
@@ -38,16 +38,27 @@ export async function createDatabase(
   const { client, id, log } = procedure;
   const { information, status } = await readCluster(client);
   const members = status.nodes.filter(({ witness }) => !witness).map(({ name }) => name);
-  const nodes = options.nodes ?? members;
+  const parameter = (name: string, resource = id) =>
+    resourceValues(information.configuration, 'params')(resource, name);
+  const configured = parameter('hosts')?.match(/[^\s=]+(?==)/g) ?? undefined;
+  const nodes = options.nodes ?? configured ?? members;
   const unknown = nodes.find((each) => !members.includes(each));
   if (unknown !== undefined) throw procedure.refusal(`${unknown} is not a node that can run resources`);
-  const parameter = resourceValues(information.configuration, 'params');
-  if (parameter(id, 'replication_password') === undefined) {
+  if (parameter('replication_password') === undefined) {
     if (status.resources.some((each) => each.id === id))
       throw procedure.refusal(`the resource ${id} exists, and was not made by this command`);
     await configure(procedure, { ...options, nodes }, status, members);
-  } else if (parameter(`${id}-address`, 'ip') === options.address) log(`${id} is configured already`);
-  else throw procedure.refusal(`${id} exists with another address`);
+  } else {
+    const differences = {
+      '--address': parameter('ip', `${id}-address`) !== options.address,
+      '--directory': options.directory !== undefined && options.directory !== parameter('pgdata'),
+      '--nodes': configured !== undefined && configured.toSorted().join() !== nodes.toSorted().join(),
+      '--clients': options.clients?.some((each) => !parameter('hba')?.includes(ruleFor(each))),
+    };
+    const [option] = Object.entries(differences).find(([, differs]) => differs) ?? [];
+    if (option !== undefined) throw procedure.refusal(`${id} exists, with another value of ${option}`);
+    log(`${id} is configured already`);
+  }
   if (options.commit.dryRun) return undefined;
   const { primary } = await procedure.step('the first promotion', {
     missing: (now) => (now.primary ? undefined : (troubleIn(now, nodes) ?? 'no server is the primary yet')),
@@ -85,20 +96,24 @@ async function configure(
   if (typeof plan === 'string') throw procedure.refusal(plan);
   const edit = editFor(id, plan, options, status, members);
   const { warnings } = await editConfiguration(client, edit, { dryRun: true });
-  for (const each of warnings) commit.warn?.(each);
+  for (const each of [...plan.warnings, ...warnings]) commit.warn?.(each);
   if (options.adopted !== undefined) await checkImported(procedure, plan);
   for (const each of plan.steps) log(each);
   if (commit.dryRun) return;
-  const prepared = await runOnNodes<{ movedTo?: string }>(procedure, nodes, 'prepare', {
+  const parameters = {
     pgdata: plan.directory,
     source: plan.source,
     adopts: String(options.adopted !== undefined),
-  });
-  const problem = problemsIn(prepared);
-  if (problem !== undefined) throw new HoldfastError('DATABASE_NOT_CREATED', { id, problem });
-  for (const each of prepared)
-    if (each.problem === undefined && each.value.movedTo)
-      log(`${each.node}: the unused database is in ${each.value.movedTo}`);
+  };
+  // An adopted server stops last, so that a failure on another node leaves it running.
+  for (const group of [nodes.filter((each) => each !== plan.source), [plan.source]]) {
+    const prepared = await runOnNodes<{ movedTo?: string }>(procedure, group, 'prepare', parameters);
+    const problem = problemsIn(prepared);
+    if (problem !== undefined) throw new HoldfastError('DATABASE_NOT_CREATED', { id, problem });
+    for (const each of prepared)
+      if (each.problem === undefined && each.value.movedTo)
+        log(`${each.node}: the unused database is in ${each.value.movedTo}`);
+  }
   await editConfiguration(client, edit);
   log(`configured ${id}; waiting for the primary`);
 }
@@ -117,7 +132,12 @@ async function checkImported(
 function editFor(
   id: string,
   plan: CreationPlan,
-  { address, nodes, clients }: CreationOptions & { readonly nodes: readonly string[] },
+  {
+    address,
+    nodes,
+    adopted,
+    clients = adopted === undefined ? ['samenet'] : [],
+  }: CreationOptions & { readonly nodes: readonly string[] },
   status: StatusReport,
   members: readonly string[],
 ): (draft: ConfigurationDraft) => void {
@@ -128,8 +148,7 @@ primitive ${id} ocf:holdfast:postgres \\
 clone ${id}s ${id} meta promotable=true notify=true ${nodes.length < members.length ? `clone-max=${nodes.length}` : ''}
 primitive ${id}-address ocf:holdfast:vip op monitor interval=10s timeout=20s
 colocation ${id}-address-with-primary inf: ${id}-address ${id}s:Promoted
-order ${id}-primary-first inf: ${id}s:promote ${id}-address:start
-property deletion-protection=true`;
+order ${id}-primary-first inf: ${id}s:promote ${id}-address:start`;
   const text = `${statements}${restrictToNodes(id, readConfiguration(statements), nodes, members)}`;
   // The names of the nodes need not resolve.
   const hosts = status.nodes
@@ -138,18 +157,28 @@ property deletion-protection=true`;
   const parameters = {
     pgdata: plan.directory,
     hosts: hosts.join(' '),
-    replication_user: `holdfast_${id.toLowerCase().replace(/\W/g, '_')}`,
+    replication_user: `holdfast_${id}`,
     replication_password: generatePassword(),
     settings: plan.settings,
-    hba: [...plan.rules, ...clients.map((each) => `host all all ${each} scram-sha-256`)].join('; '),
+    hba: [...plan.rules, ...clients.map(ruleFor)].join('; '),
   };
   return (draft) =>
     refuseAddressConflict(draft, () => {
       draft.update(readStatements(text, { source: id }), 'create');
+      if (
+        !draft
+          .configuration()
+          .options.some(({ pairs }) => pairs.some(({ name }) => name === DELETION_PROTECTION))
+      )
+        draft.update(readStatements(`property ${DELETION_PROTECTION}=true`, { source: id }));
       setResourceValue(draft, `${id}-address`, 'params', 'ip', address);
       for (const [name, value] of Object.entries(parameters))
         if (value) setResourceValue(draft, id, 'params', name, value);
     });
+}
+
+function ruleFor(network: string): string {
+  return `host all all ${network} scram-sha-256`;
 }
 
 function troubleIn(state: DatabaseState, nodes: readonly string[]): string | undefined {

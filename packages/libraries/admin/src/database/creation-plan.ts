@@ -7,6 +7,7 @@ export interface CreationPlan {
   readonly directory: string;
   /** What will be done on each node. */
   readonly steps: readonly string[];
+  readonly warnings: readonly string[];
   /** The agent's parameters `settings` and `hba`, as far as an adopted server needs them on the other nodes. */
   readonly settings: string;
   readonly rules: readonly string[];
@@ -40,10 +41,24 @@ export function planCreation(
     source,
     directory: first.directory,
     steps: all.map(([node, host]) => `${node}: ${stepOn(host, node, source, adopted !== undefined)}`),
+    warnings: adopted === undefined ? [] : all.flatMap(([node, { own }]) => ownLines(node, own, first.own)),
     settings: formatSharedSettings(settings.filter((each) => !isEverywhere(each))),
     // The order of rules matters, so they are shared all together.
     rules: others.every((own) => own?.rules.join('\n') === rules.join('\n')) ? [] : rules,
   };
+}
+
+/** Names what a node keeps in its own files although the adopted server does not have it. */
+function ownLines(node: string, own: HostSurvey['own'], source: HostSurvey['own']): string[] {
+  if (!own || !source) return [];
+  const names = own.settings
+    .map(([name]) => name)
+    .filter((name) => !source.settings.some(([other]) => other === name));
+  const rules = own.rules.filter((each) => !source.rules.includes(each)).length;
+  return [
+    ...(names.length > 0 ? [`only ${node} sets ${names.join(', ')} in its postgresql.conf`] : []),
+    ...(rules > 0 ? [`the pg_hba.conf of ${node} has rules that the adopted server lacks`] : []),
+  ];
 }
 
 function hostProblem(
@@ -74,7 +89,8 @@ function stepOn(
   adopts: boolean,
 ): string {
   const stop = isRunning ? 'stop the server, and ' : '';
-  if (node === source && adopts) return `${stop}keep the data in ${directory}`;
+  if (node === source && adopts)
+    return `${stop}keep the data in ${directory}; it will listen on all addresses`;
   if (data === 'database') return `${stop}keep the replica in ${directory}`;
   const work = node === source ? `create a database in ${directory}` : `copy the data of ${source}`;
   return `${stop}${data === 'empty' ? '' : 'move the unused database aside to '}${work}`;

@@ -14,7 +14,10 @@ export class DbAccess extends DatabaseCommand {
   ];
   static override args = { id: DATABASE_ARGUMENT };
   static override flags = {
-    add: Flags.string({ description: 'Add a rule after the others; can be repeated', ...RULES }),
+    add: Flags.string({
+      description: 'Add a rule after the others, or before them if it rejects; can be repeated',
+      ...RULES,
+    }),
     remove: Flags.string({ description: 'Remove a rule; can be repeated', ...RULES }),
     ...databaseFlags('1min'),
   };
@@ -32,7 +35,9 @@ export class DbAccess extends DatabaseCommand {
         if (added.length + removed.length === 0) return this.printLines(...rules);
         const unknown = removed.find((each) => !rules.includes(each));
         if (unknown !== undefined) throw procedure.refusal(`"${unknown}" is not a shared rule`);
-        rules = [...new Set([...rules.filter((each) => !removed.includes(each)), ...added])];
+        // The first rule that matches decides, so a rejection would have no effect at the end.
+        const rejections = added.filter((each) => each.endsWith(' reject'));
+        rules = [...new Set([...rejections, ...rules.filter((each) => !removed.includes(each)), ...added])];
         const dryRun = flags['dry-run'];
         const { nodes } = await changeShared(procedure, state, {
           name: 'hba',

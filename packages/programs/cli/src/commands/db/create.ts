@@ -70,8 +70,8 @@ export class DbCreate extends HoldfastCommand {
     const { address, adopt, database = 'app' } = flags;
     const path = this.fileOf(flags);
     if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: NAME, path });
-    const clients = listIn(flags.clients) ?? (adopt === undefined ? ['samenet'] : []);
-    refuseInvalid({ id, database, address, clients, directory: flags.directory });
+    const clients = listIn(flags.clients);
+    refuseInvalid({ id, database, address, clients: clients ?? [], directory: flags.directory });
     const log = (line: string) => this.printLines(line);
     const procedure = new DatabaseProcedure(this.client(flags), {
       name: NAME,

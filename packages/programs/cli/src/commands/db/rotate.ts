@@ -39,7 +39,7 @@ export class DbRotate extends DatabaseCommand {
         await handOutLogin(procedure, now, { step: 'next-login' }, (credentials) => {
           connection = connectionString(credentials);
           this.printLines(
-            'Move the application to this login. Its present one works until the next rotation:',
+            `Move the application to this login. The login ${credentials.login === credentials.database ? `${credentials.login}_2` : credentials.database} works until the next rotation:`,
             connection,
           );
         });
