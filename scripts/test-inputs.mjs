@@ -38,6 +38,9 @@ export const CHOOSERS = {
   'packages/compat/importers/src/keepalived/': /keepalived/i,
   'packages/compat/importers/src/pacemaker/replaced-agents.ts': /controld/,
   'packages/core/availability/src/address-probes.ts': /guarantee\W.*availability/,
+  'packages/programs/daemon/src/agents/database-setup.ts':
+    /db create|databaseSetup|postgresql\.md|whole-stack\.md/,
+  'packages/libraries/admin/src/database/create-database.ts': /db create|postgresql\.md|whole-stack\.md/,
   'examples/first-cluster/': /holdfast-dev|run-dev|dev-main/,
 };
 /** Traces say nothing about speed or memory. */

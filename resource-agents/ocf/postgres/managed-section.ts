@@ -26,6 +26,11 @@ export class ManagedSection {
     return this.#parts().own;
   }
 
+  /** Returns the lines of the section in a copy of the file. */
+  linesIn(copy: string): string[] {
+    return this.#parts(copy).own;
+  }
+
   /** Returns true if the section has these lines, and no other line overrides them. */
   has(lines: readonly string[]): boolean {
     return this.textWith(lines) === this.#read();
@@ -47,8 +52,8 @@ export class ManagedSection {
     replaceFileSync(path, this.textWith(lines), options);
   }
 
-  #parts(): { own: string[]; others: string[] } {
-    const others = this.#read().split('\n');
+  #parts(path = this.path): { own: string[]; others: string[] } {
+    const others = this.#read(path).split('\n');
     if (others.at(-1) === '') others.pop();
     const [from, to] = [others.indexOf(this.#begin), others.indexOf(this.#end)];
     if (from < 0 && to < 0) return { own: [], others };
@@ -56,11 +61,10 @@ export class ManagedSection {
     return { own: others.splice(from, to - from + 1).slice(1, -1), others };
   }
 
-  #read(): string {
-    const entry = lstatSync(this.path, { throwIfNoEntry: false });
+  #read(path = this.path): string {
+    const entry = lstatSync(path, { throwIfNoEntry: false });
     // Root would copy whatever the link points to into a file of the server's user.
-    if (entry?.isSymbolicLink())
-      throw new AgentError(`${this.path} is a symbolic link: replace it with a file`);
-    return entry ? readFileSync(this.path, 'utf8') : '';
+    if (entry?.isSymbolicLink()) throw new AgentError(`${path} is a symbolic link: replace it with a file`);
+    return entry ? readFileSync(path, 'utf8') : '';
   }
 }

@@ -49,7 +49,7 @@ export async function ensureReplicationRole(
   replaceFileSync(marker, state, { mode: 0o600, flush: 'none' });
 }
 
-/** Creates a database and its owner. The owner gets the password until a login has been confirmed. @throws AgentError */
+/** Creates a database and its owner, who gets the password until a login has been confirmed. @throws AgentError */
 export async function createApplication(
   context: Context,
   database: string,

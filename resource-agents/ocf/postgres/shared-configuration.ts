@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { parseSharedSetting, resourceIdOf, sharedEntriesIn, sharedSettingsIn } from '@holdfast/model';
@@ -101,7 +101,7 @@ async function writeFiles(context: Context, answers: boolean): Promise<string[]>
     if (settings.lines.length === 0) settings.write([LISTEN]);
   }
   // A power failure has interrupted a trial.
-  if (existsSync(backupOf(hba))) renameSync(backupOf(hba), hba.path);
+  if (existsSync(backupOf(hba))) restoreRules(hba);
   const own = agentRules(context);
   const accepted = [...own, ...hba.lines.slice(own.length)];
   if (!hba.has(accepted)) hba.write(accepted);
@@ -129,7 +129,7 @@ async function tryRules(context: Context, hba: ManagedSection, keeps: boolean): 
   const error = await query(context, RULE_ERROR).catch(({ message }: Error) => `0 ${message}`);
   if (error === '' && keeps) rmSync(backupOf(hba));
   else {
-    renameSync(backupOf(hba), hba.path);
+    restoreRules(hba);
     // Another reload may have met the rules on trial.
     reload(context);
   }
@@ -206,6 +206,11 @@ async function locked(context: Context, task: () => Promise<unknown>): Promise<v
   const lock = join(context.runFolder, 'postgres-shared.lock');
   if (!(await withFileLock(lock, async () => void (await task()))))
     throw new AgentError('another action is changing the configuration files');
+}
+
+function restoreRules(hba: ManagedSection): void {
+  hba.write(hba.linesIn(backupOf(hba)));
+  rmSync(backupOf(hba));
 }
 
 function reload({ parameters }: Context): void {

@@ -78,7 +78,10 @@ async function configurationOf(example: Example, machines: readonly string[]): P
   const device = example.name === 'read-only-clones' ? 'files.example.org:/srv' : '/dev/vg/data';
   const texts = [...(example.base ? [loadExample(example.base)] : []), example].map(async (each) => {
     const wanted = new Set(each.placeholders.map(({ name }) => name));
-    const all = Object.entries({ ...VALUES, power, device }).filter(([name]) => wanted.has(name));
+    const address = example.base && each !== example ? VALUES.database_address : VALUES.address;
+    const all = Object.entries({ ...VALUES, address: address ?? '', power, device }).filter(([name]) =>
+      wanted.has(name),
+    );
     return fillExample(
       each,
       machines,
@@ -188,8 +191,9 @@ test('the examples that a page names one after the other manage each data direct
     const guides = [...prerequisites.matchAll(/\]\(\.\.\/\.\.\/(docs\/[\w-]+\.md)\)/g)].map(([, path = '']) =>
       readFileSync(join(ROOT, path), 'utf8'),
     );
+    // `db create` makes what the example postgres has.
     const loaded = guides.flatMap((text) =>
-      [...text.matchAll(/holdfast example ([\w-]+)/g)].map(([, first = '']) => first),
+      [...text.matchAll(/holdfast (?:example ([\w-]+)|db create)/g)].map(([, first = 'postgres']) => first),
     );
     return loaded.includes(name) ? [] : [...new Set(loaded)].map((first) => [first, name] as const);
   });

@@ -24,6 +24,7 @@ function own(settings: Record<string, string>, ...rules: string[]) {
 
 test('the first node is the source of a new database', () => {
   expect(plan([{}, UNUSED, {}])).toEqual({
+    warnings: [],
     source: 'n1',
     directory: '/data',
     steps: [
@@ -39,7 +40,7 @@ test('the first node is the source of a new database', () => {
 test('an adoption keeps the data and its replicas', () => {
   expect(plan([REPLICA, PRIMARY], 'n2')).toMatchObject({
     source: 'n2',
-    steps: ['n1: keep the replica in /data', 'n2: keep the data in /data'],
+    steps: ['n1: keep the replica in /data', 'n2: keep the data in /data; it will listen on all addresses'],
   });
 });
 
