@@ -6,7 +6,7 @@ import type { PgBouncer } from '../../cluster/databases/fixtures/pgbouncer.ts';
 import type { ReplicatedDatabase } from '../../cluster/databases/fixtures/replicated-database.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, type NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
-import { NO_TOLERANCE, SHIPPED_TIMING } from '../../harness/timing.ts';
+import { SHIPPED_TIMING } from '../../harness/timing.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
 /** A database under Holdfast, configured as in its example, with fencing and without a virtual IP. */
@@ -17,30 +17,23 @@ export class HoldfastCluster implements ManagedCluster {
   readonly #cluster: NamespaceCluster;
   readonly network: NamespaceCluster['network'];
   readonly nodes: NamespaceCluster['machines'];
-  readonly #detectionTimeoutMs: number | undefined;
+  readonly #toleranceMs: number;
 
-  /** @param detectionTimeoutMs undefined for the timing of a new cluster */
-  constructor(detectionTimeoutMs?: number, database = holdfastPostgres) {
+  constructor(toleranceMs: number = SHIPPED_TIMING.silenceToleranceMs, database = holdfastPostgres) {
     this.#database = database;
     this.#databases = new DatabaseCluster(database);
     this.#cluster = this.#databases.cluster;
     this.network = this.#cluster.network;
     this.nodes = this.#cluster.machines;
-    this.#detectionTimeoutMs = detectionTimeoutMs;
+    this.#toleranceMs = toleranceMs;
   }
 
   get settings(): string {
-    return `detectionTimeoutMs=${this.#detectionTimeoutMs}, monitors every 2 s (primary) and 3 s, synchronous=on`;
+    return `silenceToleranceMs=${this.#toleranceMs}, monitors every 2 s (primary) and 3 s, synchronous=on`;
   }
 
   async open(): Promise<void> {
-    const detectionTimeoutMs = this.#detectionTimeoutMs;
-    await this.#cluster.open(
-      3,
-      detectionTimeoutMs === undefined
-        ? SHIPPED_TIMING
-        : { ...NO_TOLERANCE, detectionTimeoutMs, heartbeatIntervalMs: Math.floor(detectionTimeoutMs / 5) },
-    );
+    await this.#cluster.open(3, { ...SHIPPED_TIMING, silenceToleranceMs: this.#toleranceMs });
     await this.#database.prepare(this.#cluster);
     // Patroni moves no virtual IP, and the client needs none because it finds the primary by itself.
     const statements = `${baseConfiguration(this.#cluster)}${this.#database.configuration}`.split('\n');
@@ -68,6 +61,9 @@ export class HoldfastCluster implements ManagedCluster {
   async readyPrimary(): Promise<Machine | undefined> {
     await this.#cluster.settled(2000);
     const primary = this.#cluster.machine((await this.#databases.promoted()) ?? '');
+    // The killed servers would add up to a crash loop, which keeps a node from being promoted.
+    if ((await this.#cluster.status()).failures.length > 0)
+      return void (await primary.holdfast('resource cleanup'));
     const status = await primary.holdfast('db status');
     const isReady = status.match(/; synchronous$/gm)?.length === 2 && /any one of m\d, m\d, m\d/.test(status);
     return isReady ? primary : undefined;

@@ -3,7 +3,7 @@
  * lost node and a planned switchover. The clusters run one after the other, so that neither loads the other.
  *
  *   node --conditions=source test/bench/patroni/measure-patroni.ts
- *     [--repetitions 3] [--lost-nodes REPETITIONS] [--only holdfast|patroni] [--detection-ms 1000]
+ *     [--repetitions 3] [--lost-nodes REPETITIONS] [--only holdfast|patroni] [--tolerance-ms 20000]
  */
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -12,7 +12,7 @@ import { run } from '../../harness/run-command.ts';
 import { HoldfastCluster } from './holdfast-cluster.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 import { EVENTS, type Event, type Measurements, measureCluster } from './measure-cluster.ts';
-import { PatroniCluster } from './patroni-cluster.ts';
+import { PatroniCluster, patroniCommand } from './patroni-cluster.ts';
 
 const { values } = parseArgs({
   options: {
@@ -20,7 +20,8 @@ const { values } = parseArgs({
     // Patroni takes half a minute to recover from a lost node, and this time varies least, so fewer runs suffice.
     'lost-nodes': { type: 'string' },
     only: { type: 'string' },
-    'detection-ms': { type: 'string', default: '1000' },
+    // Patroni's shortest `ttl`, for which it waits for a silent primary.
+    'tolerance-ms': { type: 'string', default: '20000' },
   },
 });
 const repetitions: Record<Event, number> = {
@@ -31,7 +32,7 @@ const repetitions: Record<Event, number> = {
 if (!Object.values(repetitions).every((count) => Number.isInteger(count) && count >= 1))
   throw new Error('--repetitions and --lost-nodes must be at least 1.');
 const CLUSTERS: Record<string, () => ManagedCluster> = {
-  holdfast: () => new HoldfastCluster(Number(values['detection-ms'])),
+  holdfast: () => new HoldfastCluster(Number(values['tolerance-ms'])),
   patroni: () => new PatroniCluster(),
 };
 const chosen = Object.entries(CLUSTERS).filter(([name]) => (values.only ?? name) === name);
@@ -54,8 +55,9 @@ function row(name: string, { outagesMs, commits, lost, loads }: Measurements): s
   return `| ${[name, ...times, `${lost.size} of ${commits}`, range(loads)].join(' | ')} |`;
 }
 
-const programs = [`${PROGRAMS}/postgres`, ...(values.only === 'holdfast' ? [] : ['patroni', 'etcd'])];
-for (const program of programs) console.log((await run(program, ['--version'])).split('\n')[0]);
+const peers = values.only === 'holdfast' ? [] : [patroniCommand('patroni'), ['etcd']];
+for (const [program = '', ...words] of [[`${PROGRAMS}/postgres`], ...peers])
+  console.log((await run(program, [...words, '--version'])).split('\n')[0]);
 console.log(`Load before the run: ${loadavg()[0]?.toFixed(2)}`);
 
 const results = new Map<string, Measurements>();

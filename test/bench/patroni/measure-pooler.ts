@@ -75,7 +75,7 @@ async function measure(cluster: HoldfastCluster | PatroniCluster, pooler: PgBoun
 }
 
 for (const name of values.only === undefined ? ['holdfast', 'patroni'] : [values.only]) {
-  const cluster = name === 'holdfast' ? new HoldfastCluster(1000) : new PatroniCluster();
+  const cluster = name === 'holdfast' ? new HoldfastCluster() : new PatroniCluster();
   const pooler = new PgBouncer(cluster.network);
   try {
     await measure(cluster, pooler);

@@ -10,13 +10,17 @@ import type { ManagedCluster } from './managed-cluster.ts';
 const TIMING = { ttl: 20, loop_wait: 1, retry_timeout: 3, primary_start_timeout: 0, synchronous_mode: true };
 const INDEXES = [1, 2, 3];
 const CONFIGURATION = '/srv/patroni.yml';
+/** The directory into which a newer package of Patroni was unpacked. Empty for the installed one. */
+const UNPACKED = process.env.HOLDFAST_PATRONI ?? '';
+export const patroniCommand = (name: string) =>
+  ['env', `PYTHONPATH=${UNPACKED}/usr/lib/python3/dist-packages`, `${UNPACKED}/usr/bin/${name}`] as const;
 const START = `
 install -d -o postgres /srv/pg /srv/pg/socket
 setsid --fork etcd --name "$0" --data-dir /srv/etcd --initial-cluster "$2" \
   --listen-peer-urls "http://$1:2380" --initial-advertise-peer-urls "http://$1:2380" \
   --listen-client-urls "http://$1:2379" --advertise-client-urls "http://$1:2379" >> /srv/etcd.log 2>&1 < /dev/null
 cd /srv/pg && setsid --fork setpriv --reuid postgres --regid postgres --init-groups \
-  patroni ${CONFIGURATION} >> /srv/patroni.log 2>&1 < /dev/null`;
+  ${patroniCommand('patroni').join(' ')} ${CONFIGURATION} >> /srv/patroni.log 2>&1 < /dev/null`;
 
 /** A row of `patronictl list --format json`. */
 interface Member {
@@ -109,7 +113,7 @@ export class PatroniCluster implements ManagedCluster {
 }
 
 function patronictl(node: Machine, ...words: string[]): Promise<string> {
-  return node.exec('patronictl', '-c', CONFIGURATION, ...words);
+  return node.exec(...patroniCommand('patronictl'), '-c', CONFIGURATION, ...words);
 }
 
 function configurationOf(index: number): unknown {
