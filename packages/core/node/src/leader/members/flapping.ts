@@ -9,10 +9,11 @@ type Context = Uses<'timing' | 'replica' | 'membership' | 'nowMs' | 'wallMs'>;
 const LIMITS = {
   /** Losses in a row, each soon after an admission, that are a reboot loop even without a sign of overload. */
   earlyLosses: 6,
-  /** Resets within `RECENT_MS` after which an admission waits. */
+  /** Resets in a row after which an admission waits. */
   resets: 15,
 };
-const RECENT_MS = 600_000;
+/** Resets count as a row while each follows the last within this time, which covers the boot of a large server. */
+const ROW_MS = 900_000;
 
 /** The recent failures of one node. */
 interface Failures {
@@ -27,6 +28,7 @@ interface Failures {
 interface Sources {
   /** Returns true while a command to the node is unfinished. */
   isBusy(name: string): boolean;
+  /** The newest entry comes first. */
   readonly history: readonly FenceReport[];
 }
 
@@ -95,14 +97,14 @@ export class Flapping {
 
   /** Returns true if the node was reset many times recently and has not been stable for long enough since. */
   isFlapping(name: string): boolean {
-    const { wallMs } = this.#context;
-    // The history also lists unfencing, which resets nothing.
-    const isReset = ({ target, action, state, atMs }: FenceReport) =>
-      target === name && action !== 'on' && state === 'done' && Math.abs(wallMs - atMs) < RECENT_MS;
-    return (
-      this.#of(name).reachableSinceMs !== undefined ||
-      this.#sources.history.filter(isReset).length >= LIMITS.resets
-    );
+    let [resets, laterMs] = [0, this.#context.wallMs];
+    for (const { target, action, state, atMs } of this.#sources.history) {
+      // The history also lists unfencing, which resets nothing.
+      if (target !== name || action === 'on' || state !== 'done') continue;
+      if (Math.abs(laterMs - atMs) >= ROW_MS) break;
+      [resets, laterMs] = [resets + 1, atMs];
+    }
+    return this.#of(name).reachableSinceMs !== undefined || resets >= LIMITS.resets;
   }
 
   #of(name: string): Failures {

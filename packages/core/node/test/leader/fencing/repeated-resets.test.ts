@@ -37,3 +37,20 @@ test.each([
     expect(warnings.join()).not.toContain('repeatedly');
   },
 );
+
+test('nor is a host that needs a minute to boot', () => {
+  const world = new InMemoryWorld();
+  world.rebootMs = 60_000;
+  bootCluster(world, ['n1', 'n2', 'n3']);
+  world.configure('n1', { resources: [fenceDevice(), ...['a', 'b', 'c'].map(primitive)] });
+  world.run(12_000);
+  const good = world.leader()!.name;
+  const bad = good === 'n1' ? 'n2' : 'n1';
+  for (const endMs = world.nowMs + 1_800_000; world.nowMs < endMs; world.run(10_000)) {
+    world.isolate(bad);
+    world.run(2000);
+    world.cuts.clear();
+  }
+  expect(world.fenceRuns.length).toBeLessThan(17);
+  expect(world.host(good).node!.status()!.warnings.join()).toContain(`${bad} was reset repeatedly`);
+});
