@@ -39,13 +39,15 @@ export function identityStatusOf(
  * original keeps the identity. A predecessor that was just killed stays silent, so it is not mistaken for a running
  * original.
  * @param hasBooted whether the store was last used during another boot or on another host
- * @throws HoldfastError MEMBER_COPIED, MEMBER_REPLACED
+ * @param hasMoved whether it was last used on other hardware. Silence then does not show that the original is off.
+ * @throws HoldfastError MEMBER_COPIED, MEMBER_MOVED, MEMBER_REPLACED
  */
 export async function refuseDuplicateIdentity(
   ask: QueryIdentity,
   facts: { readonly name: string; readonly stateDir: string },
   { heartbeatIntervalMs, detectionTimeoutMs }: MemberTiming,
   hasBooted = false,
+  hasMoved = false,
 ): Promise<void> {
   // A round spans at least two heartbeats. It need not exceed the detection timeout, after which a node is lost.
   const roundMs = Math.max(2 * heartbeatIntervalMs, Math.min(ROUND_MS, detectionTimeoutMs));
@@ -53,6 +55,7 @@ export async function refuseDuplicateIdentity(
   for (let activeRounds = 0; activeRounds < ROUNDS; ) {
     let responses = await ask();
     if (responses.length === 0 && hasBooted) responses = await ask(SECOND_QUERY_MS);
+    if (responses.length === 0 && hasMoved) throw new HoldfastError('MEMBER_MOVED', facts);
     refuseReplaced(responses, facts);
     const silences = responses.map((response) => (response.kind === 'member' ? response.silentMs : null));
     const silentMs = Math.min(...silences.map((each) => each ?? Number.POSITIVE_INFINITY));

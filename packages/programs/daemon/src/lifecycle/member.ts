@@ -35,6 +35,7 @@ import { secretReferenceError } from '@holdfast/requests';
 import { AddressBook } from '../addresses/address-book.ts';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import { RUN_DIRECTORY_LEVEL, retireEarlierDirectory } from '../configuration/run-directory.ts';
+import { HardwareRecord } from '../join/hardware-record.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
 import type { MachineQuery } from '../machines/machine-directory.ts';
 import { PeerProbe } from '../machines/peer-probe.ts';
@@ -151,11 +152,22 @@ export class Member implements MeasuredMember {
         const queryPeer = (timeoutMs?: number) =>
           adapters.queryIdentity(options.identity, identityWitnesses(members), timeoutMs);
         const hasBooted = hasBootedSince(options.stored.records, readBootId());
-        return refuseDuplicateIdentity(queryPeer, this.#facts, configuration, hasBooted).catch((error) => {
-          if (error instanceof HoldfastError && error.code === 'MEMBER_REPLACED') this.exclude(error);
-          else options.onFatal(error);
-          return new Promise(() => undefined);
-        });
+        const hardware = new HardwareRecord(this.#facts.stateDir);
+        const check = refuseDuplicateIdentity(
+          queryPeer,
+          this.#facts,
+          configuration,
+          hasBooted,
+          hardware.hasChanged,
+        );
+        return check.then(
+          () => hardware.save(),
+          (error) => {
+            if (error instanceof HoldfastError && error.code === 'MEMBER_REPLACED') this.exclude(error);
+            else options.onFatal(error);
+            return new Promise(() => undefined);
+          },
+        );
       },
     });
     this.#core = adapters.createCore(nodeOptions(options));

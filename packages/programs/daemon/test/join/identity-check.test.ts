@@ -1,6 +1,10 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { DEFAULT_TIMING, timingFor } from '@holdfast/model';
 import type { IdentityStanding } from '@holdfast/protocol';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { HardwareRecord } from '../../src/join/hardware-record.ts';
 import {
   identityStatusOf,
   ReplacementWatch,
@@ -33,6 +37,22 @@ describe('a daemon that starts with an identity', () => {
   test('proceeds immediately if no peer responds or has recently received from that identity', async () => {
     expect(await start([])).toBe('after 0 s');
     expect(await start([lastSeen(null), lastSeen(5000)])).toBe('after 0 s');
+  });
+
+  test('on other hardware, proceeds only once a peer has answered', async () => {
+    const stateDir = mkdtempSync(join(tmpdir(), 'holdfast-hardware-'));
+    onTestFinished(() => rmSync(stateDir, { recursive: true }));
+    const on = (uuid: string) => {
+      writeFileSync(join(stateDir, 'product_uuid'), uuid);
+      return new HardwareRecord(stateDir, join(stateDir, 'product_uuid'));
+    };
+    expect(on('original').hasChanged).toBe(false);
+    on('original').save();
+    expect(['ORIGINAL\n', '', 'copy'].map((each) => on(each).hasChanged)).toEqual([false, false, true]);
+    const check = (answers: IdentityStanding[]) =>
+      refuseDuplicateIdentity(async () => answers, FACTS, DEFAULT_TIMING, true, true);
+    await expect(check([])).rejects.toMatchObject({ code: 'MEMBER_MOVED' });
+    await expect(check([lastSeen(60_000)])).resolves.toBeUndefined();
   });
 
   test('waits if the identity was recently active, and exits as a duplicate if it stays active', async () => {

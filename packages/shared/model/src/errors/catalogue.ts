@@ -380,6 +380,12 @@ export const CATALOGUE = {
       'empty {stateDir} on this host, set a unique name in its node settings, and join with a new token',
     exitCode: EXIT.data,
   },
+  MEMBER_MOVED: {
+    what: 'node {name} was last run on other hardware, and no other node answers',
+    why: 'this host may be a copy of {name}, which may be running elsewhere',
+    action: 'start another node; or, if the former host is permanently off, delete {stateDir}/hardware-uuid',
+    exitCode: EXIT.error,
+  },
   NAME_CHANGED: {
     what: 'the node settings name this node {name}, but it joined the cluster as {joinedAs}',
     why: 'a node cannot be renamed in place, because constraints, fence devices and agents know it by its name',
