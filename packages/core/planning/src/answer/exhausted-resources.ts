@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from '@holdfast/model';
+import { ADDRESS_AGENTS, type Configuration, INFINITY_SCORE } from '@holdfast/model';
 import {
   crashLoopAttribute,
   delayedStarts,
@@ -50,7 +50,7 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
       if (failed.length > 0) found[resource] = { nodes: failed, earlier: [] };
       continue;
     }
-    const eligible = eligibleAmong(bans);
+    const eligible = eligibleAmong(bans, supportingMembers(state.input.configuration, id).length > 0);
     // The policy engine lifts the bans for crash loops when they cover every node.
     const hasLooped = (node: string) =>
       !instance.meta.has('migration-threshold') &&
@@ -87,14 +87,36 @@ interface NodeBans {
   readonly sources: readonly string[];
 }
 
-/** Returns the nodes from which only failures keep a resource. If they leave its group no node, all of them count. */
-function eligibleAmong(bans: readonly NodeBans[]): NodeBans[] {
+/** Agents whose resources serve no client without the members that follow them in their group. */
+const SUPPORTING = new Set([...ADDRESS_AGENTS.keys(), 'heartbeat:Filesystem', 'heartbeat:LVM-activate']);
+
+/** Returns the members that precede a resource in its group, unless one of them is a service itself. */
+export function supportingMembers({ resources }: Configuration, id: string): string[] {
+  const group = resources.find(
+    (each) => each.kind === 'group' && each.members.some((member) => member.id === id),
+  );
+  const members = group?.kind === 'group' ? group.members : [];
+  const before = members.slice(
+    0,
+    members.findIndex((each) => each.id === id),
+  );
+  return before.every(({ provider, type }) => SUPPORTING.has(`${provider}:${type}`))
+    ? before.map((each) => each.id)
+    : [];
+}
+
+/**
+ * Returns the nodes from which only failures keep a resource. If they leave its group no node, or the group may follow
+ * it, all of them count.
+ */
+function eligibleAmong(bans: readonly NodeBans[], groupFollows: boolean): NodeBans[] {
   const isFailure = (source: string) => FAILURE_SOURCES.has(source);
   const direct = bans.filter(({ sources }) => sources.every(isFailure));
-  if (direct.length > 0) return direct;
+  if (direct.length > 0 && !groupFollows) return direct;
   return bans.filter(
     ({ sources }) =>
-      sources.some(isFailure) && sources.every((each) => isFailure(each) || each === '#group-members'),
+      (sources.length === 0 || sources.some(isFailure)) &&
+      sources.every((each) => isFailure(each) || each === '#group-members'),
   );
 }
 

@@ -8,6 +8,7 @@ import {
   resourceIdOf,
 } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
+import { supportingMembers } from '../answer/exhausted-resources.ts';
 
 /** Operations that interrupt or move an active resource. */
 const DISRUPTIVE: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
@@ -58,12 +59,19 @@ function foundStopped({ id, class: standard, provider, type }: ResourceHistory):
   return { id, class: standard, ...(provider === undefined ? {} : { provider }), type, operations: [probe] };
 }
 
-/** Returns the resources that a graph stops, demotes or migrates. */
-export function disruptedBy({ synapses }: ActionGraph): Set<string> {
+/** Returns the resources that a graph stops, demotes or migrates, apart from those that only support `retried`. */
+export function disruptedBy(
+  { synapses }: ActionGraph,
+  { configuration }: ClusterInformation,
+  retried: string,
+): Set<string> {
+  const supporting = supportingMembers(configuration, retried);
   const disruptive = synapses.filter(
     ({ action }) => action.kind === 'resource' && DISRUPTIVE.has(action.operation),
   );
-  return new Set(disruptive.flatMap(({ action }) => action.resource?.id ?? []));
+  return new Set(
+    disruptive.flatMap(({ action }) => action.resource?.id ?? []).filter((id) => !supporting.includes(id)),
+  );
 }
 
 export function startsOn({ synapses }: ActionGraph, resource: string, node: string): boolean {

@@ -89,10 +89,12 @@ export class StartRetries {
     const streaks = nodes.map(
       (node) => parseStreak(this.#planner.reports.get(node)?.attributes[streakAttribute(id)]) ?? none,
     );
-    const merged = streaks.reduce(
-      (a, b) => ({ ...a, retries: Math.min(a.retries, b.retries), lastMs: Math.max(a.lastMs, b.lastMs) }),
-      streaks[0] ?? none,
-    );
+    const all = streaks.length > 0 ? streaks : [none];
+    const merged = {
+      ...(all[0] ?? none),
+      retries: Math.min(...all.map(({ retries }) => retries)),
+      lastMs: Math.max(...all.map(({ lastMs }) => lastMs)),
+    };
     return remainingMs(replica.facts, id, 'retry', merged, wallMs);
   }
 
@@ -142,7 +144,7 @@ export class StartRetries {
     const simulation = this.#simulation;
     if (simulation?.token !== token) return false;
     const node = simulation.nodes.shift() ?? '';
-    const disrupted = disruptedBy(graph);
+    const disrupted = disruptedBy(graph, simulation.input, simulation.resource);
     for (const each of disrupted) simulation.disrupted.add(each);
     const isAcceptable = simulation.isFailover || disrupted.size === 0;
     if (isAcceptable && startsOn(graph, simulation.resource, node)) simulation.harmless.push(node);

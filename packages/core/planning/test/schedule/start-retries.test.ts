@@ -99,6 +99,17 @@ describe('a start retry', () => {
     expect(world.takeOperations()).toEqual([`${home} start web`]);
   });
 
+  test("takes its group's address along to the node that has been repaired", () => {
+    const address = 'primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.10';
+    const world = new CrmCluster(DEFAULTS);
+    for (const name of NAMES) world.faults.set(`${name} start web`, 1);
+    world.load([address, service('web'), 'group site ip web', 'location home site 100: n1'].join('\n'), 8000);
+    const repaired = NAMES.find((name) => !world.where('ip').includes(name)) ?? '';
+    world.faults.delete(`${repaired} start web`);
+    world.run(45_000);
+    expect([world.where('ip'), world.where('web')]).toEqual([[repaired], [repaired]]);
+  });
+
   test('is skipped if it would displace a healthy resource, and the status reports that', () => {
     const world = broken(
       `location l web resource-discovery=exclusive 100: n2
