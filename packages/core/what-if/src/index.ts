@@ -16,7 +16,7 @@ export { inactiveAfterLoss } from './preview/inactive-after-loss.ts';
 export { nodeLossForecast } from './preview/node-loss-forecast.ts';
 export { eventualAction, pendingAction } from './preview/pending-action.ts';
 export { type PreviewStep, previewLines, type TransitionPreview } from './preview/preview.ts';
-export { type Activity, settle } from './preview/settle.ts';
+export { settle } from './preview/settle.ts';
 export type { InactiveResource } from './preview/sort-causes-first.ts';
 export { computeStableTransition } from './preview/stable-transition.ts';
 export { whyNotPlaced } from './preview/why-not-placed.ts';
