@@ -100,11 +100,7 @@ function degradedArrival(status: StatusReport, { before }: Accepted): string | u
 function openResources(status: StatusReport, request: Accepted): ResourceReport[] {
   const { resources = [], emptied = [], before, isReached } = request;
   const names = new Set(resources === 'all' ? [] : resources);
-  const keyOf = ({ resource, node, atMs }: StatusReport['failures'][number]) => `${resource} ${node} ${atMs}`;
-  const known = new Set(before.failures.map(keyOf));
-  const failed = new Set(
-    status.failures.flatMap((each) => (known.has(keyOf(each)) ? [] : resourceIdOf(each.resource))),
-  );
+  const failed = newlyFailed(status, before);
   const earlier = new Map(before.resources.map((each) => [each.id, each]));
   const isAllStopped = warningsOf(status).some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
   return status.resources.filter((each) => {
@@ -122,4 +118,22 @@ function openResources(status: StatusReport, request: Accepted): ResourceReport[
     if (isAllStopped || service === 'off') return !isStopped({ ...status, resources: [each] }, id);
     return state !== 'running';
   });
+}
+
+/** Returns the resources that have failed since a request, except those that only go on failing as they did before. */
+function newlyFailed(status: StatusReport, before: StatusReport): Set<string> {
+  const earlier = Map.groupBy(before.failures, ({ resource }) => resourceIdOf(resource));
+  const reports = new Map(before.resources.map((each) => [each.id, each]));
+  const fresh = status.failures.filter(({ resource, node, atMs }) => {
+    const id = resourceIdOf(resource);
+    const [failures, report] = [earlier.get(id), reports.get(id)];
+    if (!failures || !report) return true;
+    if (failures.some((each) => each.resource === resource && each.node === node && each.atMs === atMs))
+      return false;
+    if (report.disabled || assessResource(report, before).state === 'running') return true;
+    // A clone that lacked an instance was still serving, so its failure on a further node is news.
+    const wasServing = report.nodes.length > 0 && report.role !== 'Starting';
+    return wasServing && !failures.some((each) => each.node === node);
+  });
+  return new Set(fresh.map(({ resource }) => resourceIdOf(resource)));
 }
