@@ -22,6 +22,7 @@ export {
   installedAgents,
   seconds,
 } from './configuration/installed-agents.ts';
+export { lastInstanceWarnings } from './configuration/last-instance-warnings.ts';
 export { optionOrDefault } from './configuration/option-defaults.ts';
 export { primitivesIn } from './configuration/primitives-in.ts';
 export {

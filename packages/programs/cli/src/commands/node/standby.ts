@@ -2,6 +2,7 @@ import {
   checkCanEmpty,
   type EditResult,
   fetchConfiguration,
+  lastInstanceWarnings,
   pullImagesFor,
   waitForGuests,
 } from '@holdfast/admin';
@@ -59,6 +60,10 @@ export class NodeStandby extends NodeEditCommand {
     const standBy = (draft: ConfigurationDraft): void => {
       for (const node of nodes) setNodeSwitch(draft, node, 'standby', true);
     };
+    // A dry run lists every stop anyway.
+    if (!flags['dry-run'] && !this.fileOf(flags))
+      for (const warning of await lastInstanceWarnings(this.client(flags), nodes))
+        this.logToStderr(`warning: ${warning}`);
     if (flags['until-reboot'] && !flags['dry-run']) {
       await this.previewOrConfirm(flags, (now) => {
         const draft = new ConfigurationDraft(now.configuration);
