@@ -1,5 +1,5 @@
 import { type ProposedChange, readSimulationInput } from '@holdfast/admin';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, parseTime } from '@holdfast/model';
 import { formatExplanation } from '@holdfast/policy-engine';
 import { computePreview, previewLines, simulationToJson } from '@holdfast/what-if';
 import { Args, type Config, Flags } from '@oclif/core';
@@ -116,6 +116,10 @@ export class Simulate extends HoldfastCommand {
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Simulate);
     const nowSeconds = Math.floor(Date.now() / 1000);
+    if (flags.time !== undefined && parseTime(flags.time, nowSeconds) === undefined) {
+      const problem = `invalid --time "${flags.time}": expected an ISO 8601 time such as 2030-03-04T10:00:00`;
+      throw new HoldfastError('USAGE', { problem });
+    }
     if (flags.batch !== undefined) return this.#batch(flags.batch, flags.out, nowSeconds);
     const ownNodes = [...flags['node-up'], ...flags['node-down'], ...flags['node-fail']].length > 0;
     const merge = flags.live

@@ -2,6 +2,7 @@ import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { Rule, RuleExpression } from '../configuration/rule.ts';
 import { isRuntimeRecord } from '../configuration/runtime-records.ts';
 import { LIMITS } from '../limits.ts';
+import { dateProblems } from './date-problems.ts';
 import type { Report } from './finding.ts';
 import { type NameTable, ROLE_VALUES } from './known-names.ts';
 import { valueProblem } from './value-syntax.ts';
@@ -114,6 +115,8 @@ function checkExpression(expression: RuleExpression, owner: string, report: Repo
       );
       if (operation === 'date_spec' && !expression.dateSpec)
         report('error', owner, `${owner}: a date condition has no date_spec`);
+      // These are only warnings, because stored configurations may have such values.
+      for (const problem of dateProblems(expression)) report('warning', owner, `${owner}: ${problem}`);
       return;
     }
     default:
