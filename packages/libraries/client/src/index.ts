@@ -46,6 +46,7 @@ export * from './control-client.ts';
 export { withAuditWording } from './history/audit-wording.ts';
 export { durationText, eventText } from './history/event-text.ts';
 export { type Downtime, downtimeOf, INCIDENT_EVENTS, incidentsIn } from './history/incident-history.ts';
+export { outageTestOf } from './history/incident-outages.ts';
 export {
   type AgentOutput,
   type IncidentTimeline,

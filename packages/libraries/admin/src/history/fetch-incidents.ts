@@ -8,6 +8,7 @@ import {
   type Incident,
   type IncidentTimeline,
   incidentsIn,
+  outageTestOf,
   type StatusReport,
   timelineOf,
 } from '@holdfast/client';
@@ -81,8 +82,11 @@ export async function fetchPostMortem(client: ControlClient, id: string): Promis
     fetchAround(client, { sinceMs, untilMs }),
     client.history({ sinceMs, untilMs: nowMs, words: ['outages-ended'] }),
   ]);
-  const downtime = downtimeOf(outages.events, status, { sinceMs: sinceMs - MARGIN_MS, untilMs }).filter(
-    ({ resource }) => incident.resources.length === 0 || incident.resources.includes(resource),
+  const downtime = downtimeOf(
+    outages.events,
+    status,
+    { sinceMs: sinceMs - MARGIN_MS, untilMs },
+    outageTestOf(events, incident),
   );
   const durationMs = incident.state === 'unrecorded' ? null : Math.max(0, resolvedMs - sinceMs);
   return { incident, durationMs, downtime, ...timelineOf(events, incident), ...coverage };

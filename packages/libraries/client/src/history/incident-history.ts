@@ -49,11 +49,13 @@ export function incidentsIn(events: readonly HistoryEvent[], open: readonly Inci
  * Returns the downtime of each resource that was down in the period, longest first.
  * @param events must extend to the present, because an outage is recorded when it ends
  * @param status supplies the outages that have not ended yet
+ * @param isWanted selects the outages that count
  */
 export function downtimeOf(
   events: readonly HistoryEvent[],
   status: StatusReport | undefined,
   period: { readonly sinceMs: number; readonly untilMs: number },
+  isWanted: (outage: Outage) => boolean = () => true,
 ): Downtime[] {
   const ended = events.flatMap((event) =>
     isTypedEvent(event) && event.event === 'outages-ended' ? event.fields.outages : [],
@@ -62,6 +64,7 @@ export function downtimeOf(
     sinceMs === undefined ? [] : [{ resource: id, sinceMs, untilMs: period.untilMs }],
   );
   const within = [...ended, ...ongoing]
+    .filter(isWanted)
     .map(({ resource, sinceMs, untilMs }) => ({
       resource,
       sinceMs: Math.max(sinceMs, period.sinceMs),
