@@ -84,6 +84,23 @@ describe('grouping history events into entries', () => {
     expect(stories[0]?.effects).toEqual(['web moved n1 -> n2 (after 21.0 s)']);
   });
 
+  test('a failure is not part of a change that only mentions its resource', () => {
+    const stories = storiesOf([
+      event(0, 'audit', {
+        ...{ index: 1, version: 7, who: 'alice', host: 'n1' },
+        ...{ action: 'configure', reason: 'configure order o web report', atMs: 0 },
+      }),
+      begins(10, '1.1', ['the configuration changed']),
+      done(900, 'start', 'n1', 'report'),
+      ends(901, '1.1'),
+      event(2000, 'operation-ended', {
+        ...{ resource: 'web', operation: 'monitor', node: 'n1', transition: null, intervalMs: 1000 },
+        ...{ rcCode: 7, opStatus: 0, failed: true, tookMs: 5, reason: null },
+      }),
+    ]);
+    expect(stories.map(({ level }) => level === 'fault')).toEqual([false, true]);
+  });
+
   test('a configuration change right after the cluster became idle starts a new entry', () => {
     const change = (atMs: number, version: number) =>
       event(atMs, 'audit', {

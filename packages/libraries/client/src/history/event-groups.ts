@@ -35,6 +35,8 @@ interface Group {
   readonly events: HistoryEvent[];
   /** The resources whose monitor has failed in this entry. */
   readonly failed: Set<string>;
+  /** The resources on which its transitions have acted. */
+  readonly operated: Set<string>;
   /** The number of its transitions that are running. */
   running: number;
   lastMs: number;
@@ -181,9 +183,10 @@ class EventGrouper {
     const concerned = this.#active(this.#byResource.get(resource));
     // A crash loop gets its own entry. It would otherwise keep the entry of a command or of a lost node open forever.
     const isLoop = isFailure && concerned?.kind !== 'failure' && concerned?.failed.has(resource);
+    const isUnrelated = isFailure && concerned !== undefined && onlyMentions(concerned, resource);
     const group =
       (isFailure ? undefined : this.#withoutQuorum.get(event.from)) ??
-      (isLoop ? undefined : concerned) ??
+      (isLoop || isUnrelated ? undefined : concerned) ??
       (isFailure ? this.#simultaneousFailure(event) : undefined) ??
       this.#create(isFailure ? 'failure' : 'note');
     this.#byResource.set(resource, group);
@@ -269,6 +272,7 @@ class EventGrouper {
     const resource = resourceIdOf(instance);
     const concerned = this.#byResource.get(resource);
     const group = concerned && all.has(concerned) ? concerned : main;
+    group.operated.add(resource);
     this.#byResource.set(resource, group);
     return group;
   }
@@ -291,7 +295,15 @@ class EventGrouper {
 
   #create(kind: Group['kind']): Group {
     const progress = { running: 0, hasSettled: false, isComplete: false };
-    const group: Group = { kind, events: [], failed: new Set(), lastMs: 0, untilMs: 0, ...progress };
+    const group: Group = {
+      kind,
+      events: [],
+      failed: new Set(),
+      operated: new Set(),
+      lastMs: 0,
+      untilMs: 0,
+      ...progress,
+    };
     this.groups.push(group);
     this.#newest.set(kind, group);
     return group;
@@ -320,6 +332,11 @@ class EventGrouper {
     const isRunning = group.running > 0 && this.#nowMs - group.lastMs <= MAX_TRANSITION_MS;
     return isRunning || this.#nowMs <= group.untilMs ? group : undefined;
   }
+}
+
+/** Returns whether a command has named a resource, as a constraint does, but its transitions have left it alone. */
+function onlyMentions({ kind, operated, running, hasSettled }: Group, resource: string): boolean {
+  return kind === 'request' && (running > 0 || hasSettled) && !operated.has(resource);
 }
 
 /** Returns whether an event can be what a transition gives as one of its causes. */
