@@ -53,3 +53,12 @@ test('there is no CA to replace before a dashboard has been started', async () =
   expect((await replace()).out).toContain('import the new CA certificate into your browsers');
   expect(server.requests.map(({ path }) => path)).toEqual(['/v1/dashboard/authority/end']);
 });
+
+test('fails to show a CA that does not exist yet', async () => {
+  const result = await runAt(server.socket, DashboardAuthority, ['show']);
+  expect(result).toMatchObject({
+    code: 105,
+    out: '',
+    err: expect.stringContaining('dashboard CA not found'),
+  });
+});

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { PageAuthorityReport } from '@holdfast/client';
-import { hasKeyIdentifier } from '@holdfast/model';
+import { HoldfastError, hasKeyIdentifier } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -34,6 +34,8 @@ export class DashboardAuthority extends HoldfastCommand {
     const client = this.client(flags);
     const known = await client.pageAuthorityReport();
     if (!known) {
+      if (args.action === 'show')
+        throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'dashboard', id: 'CA', hint: NONE });
       this.logToStderr(NONE);
       return null;
     }
