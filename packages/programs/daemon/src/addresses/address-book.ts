@@ -1,3 +1,4 @@
+import { HoldfastError, matchNodeName } from '@holdfast/model';
 import { type ApiResponse, lacksMajority, type StatusReport, type StatusWarning } from '@holdfast/protocol';
 import type { LinkSettings } from '../configuration/local-configuration.ts';
 import { outdatedAddressWarning, unrecordedAddresses } from './outdated-addresses.ts';
@@ -27,8 +28,9 @@ export class AddressBook {
     return this.#unrecorded;
   }
 
-  /** Commits a change or, without a leader, keeps it pending. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Commits a change or, without a leader, keeps it pending. @throws HoldfastError NO_SUCH_OBJECT, USAGE */
   async change(request: AddressRequest): Promise<ApiResponse> {
+    this.#refuseTaken(request);
     const { send } = this.#options;
     const status = await send({ kind: 'status' });
     if (!status.ok) return status;
@@ -46,6 +48,24 @@ export class AddressBook {
   update(): Promise<void> {
     this.#compareOwn();
     return this.pending.commit();
+  }
+
+  #refuseTaken({ node, addresses }: AddressRequest): void {
+    const { nodes, recorded } = this.#options;
+    const own = matchNodeName(
+      nodes().map(({ name }) => name),
+      node,
+    );
+    // An unknown node is reported as such later.
+    if (own === undefined) return;
+    for (const other of nodes().filter(({ name }) => name !== own)) {
+      const taken = (this.pending.of(other) ?? recorded(other.name))?.find((each) =>
+        addresses.includes(each),
+      );
+      if (taken === undefined) continue;
+      const hint = `if ${other.name} has moved, record that first: holdfast node address ${other.name} ADDRESS`;
+      throw new HoldfastError('USAGE', { problem: `${taken} is the address of ${other.name}`, hint });
+    }
   }
 
   #compareOwn(): void {
