@@ -15,6 +15,8 @@ import {
 /** Maximum number of lines in the audit record of a change. The log has the full change. */
 const MAX_LINES = 12;
 const MAX_VALUE_CHARS = 120;
+/** How much of a long value is shown before its first difference. */
+const CONTEXT_CHARS = 30;
 /** Maximum number of entities described. Further ones are only counted. */
 const MAX_ENTITIES = 20;
 /** Maximum number of secrets that are returned for one entity. A recorded command has no room for more. */
@@ -82,15 +84,25 @@ function valueDifferences(name: string, before: unknown, after: unknown, isSecre
   const paths = [...new Set([...old.keys(), ...next.keys()])].filter(
     (path) => old.get(path) !== next.get(path),
   );
-  const short = (value = '(none)') =>
-    value.length > MAX_VALUE_CHARS ? `${value.slice(0, MAX_VALUE_CHARS)}...` : value;
   const isReference = (value = '') => parseSecretReference(value) !== undefined;
   return paths.map((path) => {
     // A value that is replaced by a reference was a secret, whatever its name.
     const wasSecret = isReference(next.get(path)) && !isReference(old.get(path));
-    const was = wasSecret ? HIDDEN_IN_AUDIT : short(oldShown?.get(path));
-    return `${name} ${path}: ${old.has(path) ? `${was} -> ` : ''}${short(nextShown?.get(path))}`;
+    const [was, is] = excerpts(wasSecret ? HIDDEN_IN_AUDIT : oldShown?.get(path), nextShown?.get(path));
+    return `${name} ${path}: ${old.has(path) ? `${was} -> ` : ''}${is}`;
   });
+}
+
+/** Shortens two long values to the part in which they begin to differ. */
+function excerpts(old = '(none)', next = '(none)'): string[] {
+  let common = 0;
+  while (common < old.length && old[common] === next[common]) common++;
+  const isLong = Math.max(old.length, next.length) > MAX_VALUE_CHARS;
+  const start = isLong && common > 2 * CONTEXT_CHARS && old !== next ? common - CONTEXT_CHARS : 0;
+  const end = start + MAX_VALUE_CHARS;
+  return [old, next].map(
+    (value) => `${start > 0 ? '...' : ''}${value.slice(start, end)}${value.length > end ? '...' : ''}`,
+  );
 }
 
 /** Flattens an entity to its values by path, such as `params target-role` or `operations monitor interval`. */
