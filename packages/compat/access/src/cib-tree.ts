@@ -3,9 +3,13 @@ import { CIB_SCHEMA, type Configuration } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
 
 const HEADER = { 'validate-with': CIB_SCHEMA };
+const HIDDEN_AGENT = { class: 'hidden', type: 'hidden' };
 /** Placeholders for required attributes, so that an element whose own attributes are hidden can still be parsed. */
 const REQUIRED_PLACEHOLDERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rsc_ticket: { ticket: 'hidden' },
+  primitive: HIDDEN_AGENT,
+  template: HIDDEN_AGENT,
+  op: { name: 'hidden' },
 };
 
 /**
@@ -42,6 +46,8 @@ export function configurationIn(tree: XmlOutput): Configuration {
 }
 
 function withPlaceholders(element: XmlOutput): XmlOutput {
-  const attributes = { ...REQUIRED_PLACEHOLDERS[element.name], ...element.attributes };
+  // A primitive with a template takes its agent from there.
+  const placeholders = element.attributes.template === undefined ? REQUIRED_PLACEHOLDERS[element.name] : {};
+  const attributes = { ...placeholders, ...element.attributes };
   return { ...element, attributes, children: element.children.map(withPlaceholders) };
 }

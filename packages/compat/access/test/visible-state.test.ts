@@ -82,3 +82,15 @@ test('exactly the nodes with a readable state are listed', () => {
 test('a user without permissions sees nothing', () => {
   expect(visible()).toBeUndefined();
 });
+
+test('a user who may read only a part of a primitive gets that part, without the agent', () => {
+  const text = `rsc_template base ocf:acme:secret params port=80
+primitive web ocf:acme:secret params port=81 password=hunter2 op monitor interval=7s port=82`;
+  const information = { ...state.information, configuration: readConfiguration(text) };
+  const permissions = [{ id: 'rule', kind: 'read', xpath: "//nvpair[@name='port']" }] as const;
+  const seen = JSON.stringify(
+    visibleState({ ...state, information }, information.configuration, permissions),
+  );
+  for (const port of ['80', '81', '82']) expect(seen).toContain(`"value":"${port}"`);
+  expect(seen).not.toMatch(/acme|secret|hunter2|"7s"/);
+});
