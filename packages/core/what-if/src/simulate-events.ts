@@ -1,5 +1,5 @@
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
-import { type InjectedEvents, injectEvents } from './events/inject-events.ts';
+import { type InjectedEvents, injectEvents, onNamedNode } from './events/inject-events.ts';
 import { parseOperationSpec } from './events/operation-spec.ts';
 import type { InjectedFailure } from './playback/execute-action.ts';
 import { formatReport, type ReportOptions } from './report/simulation-report.ts';
@@ -40,7 +40,7 @@ export function simulateEvents(
   const options: SimulateOptions = {
     ...(request.now === undefined ? {} : { now: request.now }),
     fallbackSeconds: nowSeconds,
-    failures: request.failures.map(readFailure),
+    failures: request.failures.map((each) => onNamedNode(readFailure(each), input.configuration)),
     pacemakerCompatible: request.pacemakerCompatible ?? false,
   };
   const before = simulate(input, options);

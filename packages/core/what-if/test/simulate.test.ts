@@ -128,6 +128,13 @@ describe('a simulation', () => {
     expect(decisions).toMatchObject([{ verb: 'Recover', subject: 'web' }]);
   });
 
+  it('takes a full host name in an injected result for its node', () => {
+    const inject = (node: string) =>
+      injectEvents(simulation.playback.information, { operations: [`web_monitor_10000@${node}=7`] }, 1)
+        .information;
+    expect(inject('n1.example.com')).toEqual(inject('n1'));
+  });
+
   it('can be output as SVG, DOT and deterministic JSON', () => {
     const { graph } = simulation.result;
     expect(formatSvg(graph)).toContain('web_start_0 on n1');

@@ -66,7 +66,15 @@ export function injectEvents(
     const spec = parseOperationSpec(text);
     if (spec === undefined)
       errors.push(`Invalid operation spec: ${text}.  Only found ${fieldsFound(text)} fields`);
-    else injectOperation(editor, configured.configuration, spec, nowSeconds, modifications, errors);
+    else
+      injectOperation(
+        editor,
+        configured.configuration,
+        onNamedNode(spec, configured.configuration),
+        nowSeconds,
+        modifications,
+        errors,
+      );
   }
   return { information: editor.result(), modifications, errors };
 }
@@ -82,6 +90,12 @@ function withNodeNames(events: InjectedEvents, { nodes }: Configuration): Inject
     nodesDown: resolved(nodesDown),
     nodesFail: resolved(nodesFail),
   };
+}
+
+/** Replaces a full host name in an operation's result by the name of its node. */
+export function onNamedNode(spec: OperationSpec, { nodes }: Configuration): OperationSpec {
+  const names = nodes.map(({ name }) => name);
+  return { ...spec, node: resolveNodeName(names, spec.node) ?? spec.node };
 }
 
 /** Returns how many of the three fields of `RSC_TASK_INTERVALMS@NODE=RC` are present. */

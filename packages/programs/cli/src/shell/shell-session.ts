@@ -9,7 +9,7 @@ import {
   translateCrm,
 } from '@holdfast/crmsh-pcs';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
-import { type Configuration, HoldfastError } from '@holdfast/model';
+import { type Configuration, HoldfastError, resolveNodeName } from '@holdfast/model';
 import { completeWords } from '../complete/complete-words.ts';
 import { CibStatusLevel, EVENT_COMMANDS } from './cibstatus-level.ts';
 import { CONFIGURE_COMMANDS, ConfigureLevel } from './configure-level.ts';
@@ -238,7 +238,10 @@ export class ShellSession {
 
   async #printNodes(wanted: string | undefined): Promise<void> {
     const { configuration } = (await this.#host.fetchForDisplay()).base;
-    const lines = formatConfiguredNodes(configuration.nodes, await this.#host.nodes(), wanted);
+    const nodes = await this.#host.nodes();
+    const known = [...configuration.nodes, ...nodes].map(({ name }) => name);
+    const name = wanted === undefined ? undefined : (resolveNodeName(known, wanted) ?? wanted);
+    const lines = formatConfiguredNodes(configuration.nodes, nodes, name);
     if (lines.length === 0 && wanted !== undefined)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: wanted });
     for (const line of lines) this.#host.print(line);
@@ -247,7 +250,7 @@ export class ShellSession {
   /** Prints the names by which the nodes are reached. @throws HoldfastError NO_SUCH_OBJECT */
   async #printServers(wanted: readonly string[]): Promise<void> {
     const known = await this.#host.names.nodes();
-    const missing = wanted.find((each) => !known.includes(each));
+    const missing = wanted.find((each) => resolveNodeName(known, each) === undefined);
     if (missing !== undefined) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: missing });
     for (const each of wanted.length > 0 ? wanted : known) this.#host.print(each);
   }

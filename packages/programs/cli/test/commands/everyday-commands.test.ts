@@ -85,6 +85,7 @@ test.each([
   ['crm node status-attr p2 set x 1', 'done'],
   ['crm node show', 'p1(1): member\np2(2): member\n'],
   ['crm node show p2', 'p2(2): member\n'],
+  ['crm node show p2.example.com', 'p2(2): member\n'],
   ['crm resource list', 'Full List of Resources:\n  * web\t(ocf:heartbeat:Dummy):\t Started\n'],
   ['crm cluster status', 'web'],
   ['crm corosync status', 'web'],
