@@ -23,9 +23,9 @@ export interface DrillRunOptions {
   readonly kill: (only?: 'count') => Promise<number>;
 }
 
-/** Timeouts of the phases of a drill. The one for `node` allows for a slow reboot. */
+/** Timeouts of the phases of a drill. `first` allows for a busy host, and `node` for a slow reboot. */
 const TIMEOUTS_MS = {
-  first: 5_000,
+  first: 15_000,
   move: 300_000,
   kill: 300_000,
   node: 900_000,

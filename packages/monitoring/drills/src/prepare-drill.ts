@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { banNode, ConfigurationDraft, movesOf } from '@holdfast/formats';
 import { assess, drillNodeOf, isAsConfigured } from '@holdfast/health';
 import {
@@ -29,6 +30,9 @@ export type PreparedDrill = Omit<DrillRecord, 'runner'>;
 
 /** Monitor interval assumed for a resource that configures none. */
 const MONITOR_MS = 10_000;
+/** How long to wait for the forecast, which the leader computes in the background after each change. */
+const FORECAST_MS = 8_000;
+const FORECAST_POLL_MS = 250;
 
 /**
  * Determines what a drill would disrupt, without changing anything. Refuses the drill unless the cluster is healthy and
@@ -39,6 +43,7 @@ export async function prepareDrill(
   by: DrillAuthor,
   { actions, policyWorker }: { readonly actions: DrillActions; readonly policyWorker: URL },
 ): Promise<PreparedDrill> {
+  if (spec.kind === 'node') await awaitForecast(actions);
   const configuration = await actions.configuration();
   const status = await actions.status();
   const { running } = drillRecords(configuration);
@@ -120,6 +125,16 @@ export function healthProblem(status: StatusReport): string | undefined {
     unhealthy &&
     `${unhealthy.id} ${unhealthy.managed ? 'is not healthy' : 'is unmanaged or in maintenance mode'}`
   );
+}
+
+/** Waits for the forecast of a healthy cluster. If it does not come, `refuseUnsafeLoss` says so. */
+export async function awaitForecast(actions: Pick<DrillActions, 'status'>): Promise<void> {
+  const deadlineMs = performance.now() + FORECAST_MS;
+  while (performance.now() < deadlineMs) {
+    const status = await actions.status();
+    if (status.forecast !== undefined || healthProblem(status) !== undefined) return;
+    await setTimeout(FORECAST_POLL_MS);
+  }
 }
 
 function refuseUnhealthy(status: StatusReport): void {

@@ -1,7 +1,7 @@
 import type { ResourceReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { resource, statusOf } from '../../metrics/test/cluster-fixtures.ts';
-import { healthProblem, permanentStops } from '../src/prepare-drill.ts';
+import { awaitForecast, healthProblem, permanentStops } from '../src/prepare-drill.ts';
 
 test('instances on the node that a drill resets return with it, so they do not block the drill', () => {
   const steps = [
@@ -24,4 +24,11 @@ test('a cluster is unhealthy if a clone lacks an instance or no leader has repor
   expect(healthProblem({ ...status({}), ageMs: null, resources: [] })).toBe(
     'no leader has reported the resource status yet',
   );
+});
+
+test('a drill waits for a forecast that is still being computed', async () => {
+  const { forecast: _, ...without } = statusOf({ resources: [resource('web', [{}])] });
+  const reports = [without, without, { ...without, forecast: [] }, without];
+  await awaitForecast({ status: async () => reports.shift()! });
+  expect(reports).toHaveLength(1);
 });

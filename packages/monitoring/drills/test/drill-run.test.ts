@@ -53,3 +53,16 @@ test('a drill that is stopped while it reads the status does not disturb the ser
   expect(await report).toMatchObject({ outcome: 'stopped' });
   expect(JSON.stringify(cluster.changes)).not.toContain('cli-ban');
 });
+
+test('a drill starts although its probes succeed only after several seconds', async () => {
+  const upMs = performance.now() + 5500;
+  const run = new DrillRun({
+    record: { ...record, runner: 'n2' },
+    actions: new DrillActions(new FakeCluster('primitive web ocf:heartbeat:Dummy'), by),
+    probe: { question: async () => performance.now() > upMs },
+    kill: async () => 1,
+  });
+  await run.start();
+  run.stop();
+  expect(await run.finish()).toMatchObject({ outcome: 'stopped' });
+}, 30_000);
