@@ -132,12 +132,14 @@ export function layOutMembers(options: DevLayoutOptions): DevMember[] {
   });
 }
 
+/** Writes a node's settings, and keeps any others that the user has added. @throws HoldfastError USAGE */
 export function writeMemberConfiguration(
   member: DevMember,
   settings: Readonly<Record<string, unknown>>,
 ): void {
   mkdirSync(member.directory, { recursive: true });
   const configuration = {
+    ...existingSettings(member.configFile),
     name: member.name,
     stateDir: join(member.directory, 'state'),
     socket: member.socket,
@@ -147,6 +149,16 @@ export function writeMemberConfiguration(
     ...settings,
   };
   writeFileSync(member.configFile, `${JSON.stringify(configuration, null, 2)}\n`);
+}
+
+function existingSettings(path: string): object {
+  if (!existsSync(path)) return {};
+  try {
+    return JSON.parse(readFileSync(path, 'utf8')) as object;
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    throw new HoldfastError('USAGE', { problem: `${path} is not valid JSON: correct or delete it` });
+  }
 }
 
 /** Replaces the record of the development cluster in `directory` atomically. */
