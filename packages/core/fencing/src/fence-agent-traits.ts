@@ -84,6 +84,16 @@ const STOPS_HOST: ReadonlySet<string> = new Set(
  */
 const UNDECLARED_FABRIC: ReadonlySet<string> = new Set(['fence_aws_vpc_net']);
 
+/** Returns false if the effect of an agent is only assumed. `fence_dev` is Holdfast's own, for development clusters. */
+export function isKnownFenceAgent(agent: string): boolean {
+  return (
+    Object.hasOwn(KNOWN, agent) ||
+    STOPS_HOST.has(agent) ||
+    UNDECLARED_FABRIC.has(agent) ||
+    agent === 'fence_dev'
+  );
+}
+
 /** Returns an agent's traits from its name alone. An unknown agent is assumed to control power. */
 export function traitsByName(agent: string): FenceAgentTraits {
   return KNOWN[agent] ?? (UNDECLARED_FABRIC.has(agent) ? SWITCH : POWER);

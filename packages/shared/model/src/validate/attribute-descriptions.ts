@@ -168,10 +168,11 @@ Such a resource starts on a node only after that node has been unfenced. Pacemak
     example: `${WEB} meta requires=fencing`,
   },
   provides: {
-    values: '`unfencing`',
+    values: '`unfencing` or `power`',
     byDefault: 'none',
-    meaning: `Marks a fence device as a fabric device, which cuts a node off from storage or a network and leaves it running. The
-cluster calls the device's \`on\` action to let a node back in.`,
+    meaning: `\`unfencing\` marks a fence device as a fabric device, which cuts a node off from storage or a network
+and leaves it running. The cluster calls the device's \`on\` action to let a node back in. \`power\` tells
+\`holdfast cluster check\` that an agent which it does not know stops the host.`,
     example:
       'primitive disks stonith:fence_scsi params devices=/dev/sdb pcmk_host_list="n1 n2 n3" \\\n  meta provides=unfencing',
   },

@@ -2,6 +2,7 @@ import { fetchConfiguration, withoutNode } from '@holdfast/admin';
 import { ConfigurationFacts, formatTable, HoldfastError, namedAgents } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { checkCluster } from '../../cluster/check-cluster.ts';
+import { checkFenceKinds } from '../../cluster/check-fence-kinds.ts';
 import { checkFenceTimeouts } from '../../cluster/check-timing.ts';
 import type { Finding } from '../../cluster/finding.ts';
 import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
@@ -68,6 +69,7 @@ export class ClusterCheck extends PreviewableCommand {
       agents: await client.checkAgents(agents, { timeoutMs: AGENTS_TIMEOUT_MS }),
     };
     const findings = checkCluster({ status, machines, ...checked, ...settings });
+    if (configuration) findings.push(...checkFenceKinds(configuration));
     if (trial && configuration) findings.push(...checkFenceTimeouts(trial, configuration));
     for (const finding of findings) this.#printFinding(finding);
     if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
