@@ -66,11 +66,7 @@ export function checkFenceTimeouts(
   const agent = facts.primitives.get(device ?? '')?.primitive.type;
   // The duration of SBD is fixed, and a tie already uses it.
   if (device === null || agent === undefined || agent === FENCE_SBD) return [];
-  const name = facts.value('fencing-action') === 'reboot' ? 'pcmk_reboot_timeout' : 'pcmk_off_timeout';
-  const presentMs =
-    parseDurationMs(facts.resolved.params(device).get(name) ?? '') ||
-    facts.value('fencing-timeout') ||
-    optionValue('fencing-timeout', undefined);
+  const { name, presentMs } = fenceTimeoutOf(facts, device);
   const seconds = Math.max(
     ADVISED_TIMEOUT.leastSeconds,
     Math.ceil((ADVISED_TIMEOUT.factor * fencedAfterMs) / 1000),
@@ -83,6 +79,19 @@ export function checkFenceTimeouts(
   return [
     { level: 'advice', subject, text, action: `holdfast resource param ${device} set ${name} ${seconds}s` },
   ];
+}
+
+/** Returns the time that a device has for a fencing, and the parameter that sets it. */
+export function fenceTimeoutOf(
+  facts: ConfigurationFacts,
+  device: string,
+): { name: string; presentMs: number } {
+  const name = facts.value('fencing-action') === 'reboot' ? 'pcmk_reboot_timeout' : 'pcmk_off_timeout';
+  const presentMs =
+    parseDurationMs(facts.resolved.params(device).get(name) ?? '') ||
+    facts.value('fencing-timeout') ||
+    optionValue('fencing-timeout', undefined);
+  return { name, presentMs };
 }
 
 function toleranceCommand(toleranceMs: number): string {

@@ -3,6 +3,7 @@ import { ConfigurationFacts, formatTable, HoldfastError, namedAgents } from '@ho
 import { Flags } from '@oclif/core';
 import { checkCluster } from '../../cluster/check-cluster.ts';
 import { checkFenceKinds } from '../../cluster/check-fence-kinds.ts';
+import { checkSbdTimeouts } from '../../cluster/check-sbd.ts';
 import { checkFenceTimeouts } from '../../cluster/check-timing.ts';
 import type { Finding } from '../../cluster/finding.ts';
 import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
@@ -69,7 +70,8 @@ export class ClusterCheck extends PreviewableCommand {
       agents: await client.checkAgents(agents, { timeoutMs: AGENTS_TIMEOUT_MS }),
     };
     const findings = checkCluster({ status, machines, ...checked, ...settings });
-    if (configuration) findings.push(...checkFenceKinds(configuration));
+    if (configuration)
+      findings.push(...checkFenceKinds(configuration), ...(await checkSbdTimeouts(configuration)));
     if (trial && configuration) findings.push(...checkFenceTimeouts(trial, configuration));
     for (const finding of findings) this.#printFinding(finding);
     if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
