@@ -20,6 +20,7 @@ const NODE_ACTIONS = {
   maintenance: { label: 'Maintenance', isHard: false },
   ready: { label: 'End maintenance', isHard: false },
   fence: { label: 'Fence', isHard: true },
+  confirm: { label: 'Confirm power-off', isHard: true },
 } as const;
 
 export type ResourceActionKind = keyof typeof RESOURCE_ACTIONS;
@@ -34,13 +35,21 @@ export type OperatorAction =
       /** The target node of a `move` or `switchover`. If absent, the command chooses one. */
       readonly to?: string;
     }
-  | { readonly about: 'member'; readonly kind: NodeActionKind; readonly name: string };
+  | {
+      readonly about: 'member';
+      readonly kind: NodeActionKind;
+      readonly name: string;
+      /** For `confirm`: the operator states that the host is off. The command refuses to run without it. */
+      readonly poweredOff?: true;
+      /** For `confirm`: how the operator knows that. */
+      readonly reason?: string;
+    };
 
 export function actionLabel({ about, kind }: OperatorAction): string {
   return (about === 'resource' ? RESOURCE_ACTIONS[kind] : NODE_ACTIONS[kind]).label;
 }
 
-/** Returns true if an action stops a service or fences a node. */
+/** Returns true if an action stops a service, fences a node or declares one fenced. */
 export function isDisruptive({ about, kind }: OperatorAction): boolean {
   return (about === 'resource' ? RESOURCE_ACTIONS[kind] : NODE_ACTIONS[kind]).isHard;
 }
@@ -53,6 +62,12 @@ export function isProcedure({ kind }: OperatorAction): boolean {
 /** Returns the `holdfast` arguments that perform an action. */
 export function actionArguments(action: OperatorAction): string[] {
   const { name } = action;
+  if (action.kind === 'confirm') {
+    const { poweredOff, reason } = action;
+    // With `=`, a reason that begins with a hyphen is not parsed as a flag.
+    const flags = [poweredOff && '--powered-off', reason && `--reason=${reason}`];
+    return ['node', 'confirm', name, ...flags.filter((flag) => flag !== undefined)];
+  }
   if (action.about === 'member')
     return action.kind === 'ready' ? ['node', 'maintenance', name, 'off'] : ['node', action.kind, name];
   if (action.kind === 'ready') return ['resource', 'maintenance', name, 'off'];
@@ -70,6 +85,8 @@ export function actionForArguments(args: readonly string[]): OperatorAction | un
   const known = noun === 'resource' ? RESOURCE_ACTIONS : noun === 'node' ? NODE_ACTIONS : {};
   if (name === undefined || !Object.hasOwn(known, kind)) return undefined;
   const action = { about: noun === 'node' ? 'member' : 'resource', kind, name } as OperatorAction;
+  // The flags of a suggested confirmation are dropped, because only the operator can vouch for them.
+  if (action.kind === 'confirm') return action;
   return !isProcedure(action) && actionArguments(action).length === args.length ? action : undefined;
 }
 
@@ -80,13 +97,18 @@ export function commandText(args: readonly string[]): string {
 
 /** Validates an action received from the browser. @throws HoldfastError REQUEST_INVALID */
 export function parseAction(value: unknown): OperatorAction {
-  const { about, kind, name, to } = (value ?? {}) as Readonly<Record<string, unknown>>;
+  const { about, kind, name, to, poweredOff, reason } = (value ?? {}) as Readonly<Record<string, unknown>>;
   const known = about === 'resource' ? RESOURCE_ACTIONS : about === 'member' ? NODE_ACTIONS : {};
   if (typeof kind !== 'string' || !Object.hasOwn(known, kind))
     throw new HoldfastError('REQUEST_INVALID', { problem: 'unknown action' });
   const isMove = to !== undefined;
   if (!isName(name) || (isMove && !isName(to)))
     throw new HoldfastError('REQUEST_INVALID', { problem: 'invalid resource or node name' });
+  if (kind === 'confirm') {
+    if (typeof reason !== 'string' || reason.trim() === '' || /\p{Cc}/u.test(reason))
+      throw new HoldfastError('REQUEST_INVALID', { problem: 'a confirmation needs a reason, on one line' });
+    return { about: 'member', kind, name, reason, ...(poweredOff === true && { poweredOff }) };
+  }
   return { about, kind, name, ...(isMove ? { to } : {}) } as OperatorAction;
 }
 

@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import {
   actionArguments,
   actionLabel,
@@ -12,6 +12,7 @@ import { availableActions, destinationsFor, replicaNodes, type Subject } from '.
 import { Command } from './command.tsx';
 import type { DatabaseKnowledge } from './database-knowledge.ts';
 import type { ActionResult, LiveCluster } from './live-cluster.ts';
+import { PowerOffForm } from './power-off-form.tsx';
 
 export interface ActionsProps {
   readonly subject: Subject;
@@ -22,6 +23,7 @@ export interface ActionsProps {
 
 type Step =
   | { readonly kind: 'choosing' }
+  | { readonly kind: 'asking'; readonly deed: OperatorAction }
   | { readonly kind: 'forecasting'; readonly deed: OperatorAction }
   | { readonly kind: 'forecast'; readonly deed: OperatorAction; readonly result: ActionResult }
   | { readonly kind: 'doing'; readonly deed: OperatorAction; readonly progress: readonly string[] }
@@ -36,6 +38,12 @@ type Step =
 /** The actions on a resource or node. Each is previewed first and runs only after confirmation. */
 export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
   const [step, setStep] = useState<Step>({ kind: 'choosing' });
+  /** Counts the operator's choices, so that a late answer cannot bring back a preview that was abandoned. */
+  const turn = useRef(0);
+  const abandonFor = (next: Step) => {
+    turn.current += 1;
+    setStep(next);
+  };
   const submit = async (kind: 'forecast' | 'deed', action: OperatorAction) => {
     const isForecast = kind === 'forecast';
     let progress: readonly string[] = [];
@@ -43,14 +51,19 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
       progress = [...progress, line];
       setStep({ kind: 'doing', deed: action, progress });
     };
-    setStep(isForecast ? { kind: 'forecasting', deed: action } : { kind: 'doing', deed: action, progress });
+    abandonFor(
+      isForecast ? { kind: 'forecasting', deed: action } : { kind: 'doing', deed: action, progress },
+    );
+    const own = turn.current;
     try {
       const result =
         !isForecast && isProcedure(action)
           ? await cluster.runProcedure(action, onLine)
           : await cluster.post<ActionResult>(kind, action);
+      if (isForecast && own !== turn.current) return;
       setStep({ kind: isForecast ? 'forecast' : 'done', deed: action, result });
     } catch (error) {
+      if (isForecast && own !== turn.current) return;
       setStep({
         kind: 'failed',
         deed: action,
@@ -59,9 +72,21 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
       });
     }
   };
+  const choose = (action: OperatorAction) =>
+    action.kind === 'confirm'
+      ? abandonFor({ kind: 'asking', deed: action })
+      : void submit('forecast', action);
   useEffect(() => {
-    if (subject.first) void submit('forecast', subject.first);
+    if (subject.first) choose(subject.first);
   }, []);
+  const isConfirming =
+    (step.kind === 'asking' || step.kind === 'forecasting' || step.kind === 'forecast') &&
+    step.deed.kind === 'confirm';
+  const mayConfirm = availableActions(subject, view, knowledge).some(({ kind }) => kind === 'confirm');
+  // What the operator has seen says nothing about a later loss of the same node.
+  useEffect(() => {
+    if (isConfirming && !mayConfirm) abandonFor({ kind: 'choosing' });
+  }, [isConfirming, mayConfirm]);
   return (
     <>
       <Choices
@@ -71,8 +96,15 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
         // Another preview would replace the progress, and be replaced by it in turn.
         isLocked={step.kind === 'doing' && isProcedure(step.deed)}
         chosen={'deed' in step ? step.deed : undefined}
-        onChoose={(action) => void submit('forecast', action)}
+        onChoose={choose}
       />
+      {isConfirming && (
+        <PowerOffForm
+          name={subject.name}
+          onEdit={() => choose(step.deed)}
+          onPreview={(action) => void submit('forecast', action)}
+        />
+      )}
       <div aria-live="polite">
         <Outcome step={step} onDo={(action) => void submit('deed', action)} />
       </div>
@@ -92,6 +124,7 @@ function Choices({ subject, view, knowledge, isLocked, chosen, onChoose }: Choic
     <button
       type="button"
       key={action.kind}
+      class={isDisruptive(action) ? 'hard' : undefined}
       aria-pressed={chosen?.kind === action.kind}
       onClick={() => onChoose(action)}
     >
@@ -135,6 +168,7 @@ function Choices({ subject, view, knowledge, isLocked, chosen, onChoose }: Choic
 function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: OperatorAction) => void }) {
   if (step.kind === 'choosing')
     return <p class="quiet">Each action shows a preview first. Nothing changes until you confirm it.</p>;
+  if (step.kind === 'asking') return null;
   const { deed: action } = step;
   const command = <Command text={commandText(actionArguments(action))} />;
   if (step.kind === 'forecasting') return <p class="busy">Computing the preview …</p>;
@@ -176,7 +210,8 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: 
       {command}
       {ok && isForecast && (
         <button type="button" class={isDisruptive(action) ? 'go hard' : 'go'} onClick={() => onDo(action)}>
-          {actionLabel(action)} {action.name}
+          {actionLabel(action)} {action.kind === 'confirm' && 'of '}
+          {action.name}
           {action.about === 'resource' && action.to !== undefined && ` to ${action.to}`}
         </button>
       )}

@@ -28,6 +28,7 @@ export function availableActions(
       { about, name, kind: member.standby ? 'online' : 'standby' },
       { about, name, kind: member.maintenance ? 'ready' : 'maintenance' },
       { about, name, kind: 'fence' },
+      ...(member.awaitsConfirmation ? [{ about, name, kind: 'confirm' } as const] : []),
     ];
   }
   // The state of a group or clone is derived from its children.

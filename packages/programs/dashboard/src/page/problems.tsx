@@ -1,4 +1,4 @@
-import { actionLabel } from '../actions/operator-action.ts';
+import { actionLabel, isDisruptive } from '../actions/operator-action.ts';
 import type { ClusterView, IncidentView, ProblemView } from '../view/cluster-view.ts';
 import { Acknowledgement } from './acknowledgement.tsx';
 import type { Subject } from './available-actions.ts';
@@ -94,7 +94,7 @@ function ProblemLine({
           {action && (
             <button
               type="button"
-              class="small"
+              class={isDisruptive(action) ? 'small hard' : 'small'}
               onClick={() => onChoose({ about: action.about, name: action.name, first: action })}
             >
               {actionLabel(action)} …

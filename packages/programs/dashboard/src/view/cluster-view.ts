@@ -69,6 +69,8 @@ export interface MemberView {
   readonly runs: number;
   /** Set if the cluster or the responding node cannot tell what runs on this node. */
   readonly unknown?: true;
+  /** Set if `holdfast status` suggests `node confirm` for this node. */
+  readonly awaitsConfirmation?: true;
   /** The forecast consequences of losing this node; absent if there is no forecast for it. */
   readonly loss?: string;
 }

@@ -57,9 +57,13 @@ export function viewIncidents({ incidents = [] }: StatusReport): IncidentView[] 
     }));
 }
 
-/** A remedy with a precondition gets no button, because the operator must check something first. */
+/**
+ * A remedy with a precondition gets no button, because the operator must check something first. The confirmation of a
+ * lost node is the exception: its form asks for that check.
+ */
 function nextStep(help: string | undefined, remedy: Remedy | undefined): Pick<ProblemView, 'help' | 'deed'> {
-  const deed = remedy && remedy.precondition === undefined ? actionForArguments(remedy.arguments) : undefined;
+  const action = remedy && actionForArguments(remedy.arguments);
+  const deed = remedy?.precondition === undefined || action?.kind === 'confirm' ? action : undefined;
   return { ...(help !== undefined && { help }), ...(deed && { deed }) };
 }
 
