@@ -1,5 +1,5 @@
 // Bundles the dashboard's browser code and the server that serves it from memory.
-import { copyFileSync, mkdirSync, rmSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { lazyBuiltins } from './lazy-builtins.mjs';
@@ -49,4 +49,7 @@ export async function bundleDashboard() {
   ]);
   for (const file of ['page.html', 'icon.svg'])
     copyFileSync(join(SOURCES, 'page', file), join(BUNDLE, 'page', file));
+  // The server has its own copy of the runbooks, because many hosts are set up not to install documentation.
+  for (const path of ['runbooks', 'troubleshooting.md'])
+    cpSync(join(ROOT, 'docs', path), join(BUNDLE, 'manual', path), { recursive: true });
 }

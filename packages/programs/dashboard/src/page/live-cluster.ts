@@ -2,6 +2,7 @@ import type { OperatorAction } from '../actions/operator-action.ts';
 import type { ClusterView, StoryView, TimelineView } from '../view/cluster-view.ts';
 import type { FreshnessInput } from './data-freshness.ts';
 import { readStream } from './event-reader.ts';
+import { splitKey } from './route.ts';
 
 /** The dashboard's client-side state, including its freshness. */
 export interface LiveState extends FreshnessInput {
@@ -55,8 +56,12 @@ export class LiveCluster {
   }
 
   async start(): Promise<void> {
-    const secret = /^#key=(\S+)$/.exec(location.hash)?.[1];
-    if (secret !== undefined) history.replaceState(null, '', location.pathname);
+    const secret = takeSecret('');
+    // Pasting the URL from the terminal into a tab that shows the dashboard does not load the page again.
+    addEventListener('hashchange', ({ oldURL }) => {
+      const pasted = takeSecret(new URL(oldURL).hash);
+      if (pasted !== undefined) void this.signIn(pasted);
+    });
     const storedKey = sessionStorage.getItem(KEY_NAME);
     const { entrance } = await this.#fetch('GET /api/entrance').then(
       (response) => response.json() as Promise<Pick<LiveState, 'entrance'>>,
@@ -107,7 +112,7 @@ export class LiveCluster {
 
   /** Switches to another node's dashboard, passing the session key in the URL fragment so no server sees it. */
   switchTo(origin: string): void {
-    location.replace(`${origin}/#key=${this.#state.key}`);
+    location.replace(`${origin}/#key=${this.#state.key}&${location.hash.slice(1)}`);
   }
 
   /** Finds another node's dashboard that responds and whose certificate this browser trusts. */
@@ -193,6 +198,13 @@ export class LiveCluster {
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
   }
+}
+
+/** Removes a secret from the URL and returns it. @param fallback the fragment to show if the URL has no route */
+function takeSecret(fallback: string): string | undefined {
+  const found = splitKey(location.hash);
+  if (found) history.replaceState(null, '', location.pathname + (found.rest || fallback));
+  return found?.secret;
 }
 
 function refusalText({ message = 'The request failed', why }: ErrorBody): string {

@@ -1,10 +1,12 @@
 // Entry point of the dashboard UI. All data is rendered as text, so user and agent input cannot inject markup.
 import { render } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import type { Subject } from './available-actions.ts';
 import { ConfigurationEditor } from './configuration-editor.tsx';
 import { freshnessOf } from './data-freshness.ts';
+import { Dialog } from './dialog.tsx';
 import { Freshness, HealthBanner } from './health-banner.tsx';
+import { IncidentPanel } from './incident-panel.tsx';
 import { Links } from './links.tsx';
 import { LiveCluster, type LiveState } from './live-cluster.ts';
 import { Matrix } from './matrix.tsx';
@@ -15,8 +17,12 @@ import { SignIn } from './sign-in.tsx';
 import { Tickets } from './tickets.tsx';
 import { useNow } from './time.tsx';
 import { Timeline } from './timeline.tsx';
+import { useRoute } from './use-route.ts';
 
-const TABS = ['Overview', 'Configuration'] as const;
+const TABS = [
+  ['overview', 'Overview'],
+  ['configuration', 'Configuration'],
+] as const;
 
 interface PageProps {
   readonly cluster: LiveCluster;
@@ -39,8 +45,12 @@ function Page({ cluster, state }: PageProps) {
 }
 
 function Dashboard({ cluster, state }: PageProps) {
-  const [subject, setSubject] = useState<Subject>();
-  const [tab, setTab] = useState<(typeof TABS)[number]>('Overview');
+  const [route, go] = useRoute();
+  // A panel lies over the tab from which it was opened.
+  const lastTab = useRef<(typeof TABS)[number][0]>('overview');
+  if (!('name' in route)) lastTab.current = route.about;
+  const tab = lastTab.current;
+  const close = () => go({ about: tab });
   const { view, user, entrance } = state;
   return (
     <>
@@ -48,9 +58,9 @@ function Dashboard({ cluster, state }: PageProps) {
         <b>{view?.cluster ?? 'Holdfast'}</b>
         <Freshness state={state} />
         <nav>
-          {TABS.map((each) => (
-            <button type="button" key={each} aria-current={each === tab} onClick={() => setTab(each)}>
-              {each}
+          {TABS.map(([each, label]) => (
+            <button type="button" key={each} aria-current={each === tab} onClick={() => go({ about: each })}>
+              {label}
             </button>
           ))}
         </nav>
@@ -63,13 +73,21 @@ function Dashboard({ cluster, state }: PageProps) {
       </header>
       <main>
         <HealthBanner state={state} cluster={cluster} />
-        {view && <FencingAlarm cluster={cluster} view={view} onChoose={setSubject} />}
-        <div hidden={tab !== 'Overview'}>
-          <Overview state={state} onChoose={setSubject} />
+        {view && <FencingAlarm cluster={cluster} view={view} onChoose={go} />}
+        <div hidden={tab !== 'overview'}>
+          <Overview state={state} onChoose={go} />
         </div>
-        <ConfigurationEditor cluster={cluster} isShown={tab === 'Configuration'} />
+        <ConfigurationEditor cluster={cluster} isShown={tab === 'configuration'} />
       </main>
-      {subject && view && <Panel subject={subject} view={view} cluster={cluster} onChoose={setSubject} />}
+      {view && 'name' in route && (
+        <Dialog title={route.about === 'incident' ? `Incident ${route.name}` : route.name} onClose={close}>
+          {route.about === 'incident' ? (
+            <IncidentPanel key={route.name} id={route.name} state={state} cluster={cluster} onChoose={go} />
+          ) : (
+            <Panel subject={{ ...route, about: route.about }} view={view} cluster={cluster} onChoose={go} />
+          )}
+        </Dialog>
+      )}
     </>
   );
 }

@@ -1,4 +1,3 @@
-import { useEffect, useRef } from 'preact/hooks';
 import type { ClusterView, MemberView } from '../view/cluster-view.ts';
 import { Actions, type ActionsProps } from './actions.tsx';
 import { partsOf, type Subject } from './available-actions.ts';
@@ -9,43 +8,23 @@ import { NodeSections } from './node-details.tsx';
 import { ResourceSections } from './resource-details.tsx';
 
 export interface PanelProps extends Omit<ActionsProps, 'knowledge'> {
-  readonly onChoose: (subject: Subject | undefined) => void;
+  readonly onChoose: (subject: Subject) => void;
 }
 
 /** The panel of a resource or node, with its state and its actions. */
 export function Panel({ subject, view, cluster, onChoose }: PanelProps) {
-  const dialog = useRef<HTMLDialogElement>(null);
-  const close = useRef<HTMLButtonElement>(null);
   const { about, name } = subject;
   const member = about === 'member' ? view.members.find((each) => each.name === name) : undefined;
   const parts = about === 'resource' ? partsOf(name, view) : [];
   const knowledge = useDatabases(parts, cluster);
-  useEffect(() => dialog.current?.showModal(), []);
-  // Following the graph replaces the element that has the focus.
-  useEffect(() => close.current?.focus(), [name]);
   return (
-    <dialog
-      ref={dialog}
-      onClose={() => onChoose(undefined)}
-      aria-labelledby="panel-title"
-      {...{ closedby: 'any' }}
-    >
-      <form method="dialog" class="heading">
-        <h2 id="panel-title">{name}</h2>
-        <button type="submit" class="small" ref={close}>
-          Close
-        </button>
-      </form>
-      <div key={`${about} ${name}`}>
-        {about === 'member' ? <NodeState member={member} /> : <ResourceState name={name} view={view} />}
-        <Databases parts={parts} knowledge={knowledge} />
-        <Actions subject={subject} view={view} cluster={cluster} knowledge={knowledge} />
-        {member && <NodeSections member={member} view={view} cluster={cluster} onChoose={onChoose} />}
-        {parts.length > 0 && (
-          <ResourceSections name={name} view={view} cluster={cluster} onChoose={onChoose} />
-        )}
-      </div>
-    </dialog>
+    <div key={`${about} ${name}`}>
+      {about === 'member' ? <NodeState member={member} /> : <ResourceState name={name} view={view} />}
+      <Databases parts={parts} knowledge={knowledge} />
+      <Actions subject={subject} view={view} cluster={cluster} knowledge={knowledge} />
+      {member && <NodeSections member={member} view={view} cluster={cluster} onChoose={onChoose} />}
+      {parts.length > 0 && <ResourceSections name={name} view={view} cluster={cluster} onChoose={onChoose} />}
+    </div>
   );
 }
 
@@ -55,7 +34,7 @@ interface StateProps {
 }
 
 function NodeState({ member }: { readonly member: MemberView | undefined }) {
-  if (!member) return <p>This node is no longer in the cluster.</p>;
+  if (!member) return <p>The cluster has no node with this name.</p>;
   const { state, marks, loss, runs, unknown } = member;
   return (
     <p>
@@ -68,7 +47,7 @@ function NodeState({ member }: { readonly member: MemberView | undefined }) {
 function ResourceState({ name, view }: StateProps) {
   const parts = partsOf(name, view);
   const [first] = parts;
-  if (!first) return <p>This resource is no longer configured.</p>;
+  if (!first) return <p>No resource with this name is configured, or your role may not see it.</p>;
   const { level, state } = stateOf(parts);
   const lastSeen = [...new Set(parts.flatMap((each) => each.lastSeen ?? []))];
   const nodes = [...new Set(parts.flatMap(({ copies }) => Object.keys(copies)))].filter(

@@ -3,6 +3,7 @@ import type { ClusterView, IncidentView, ProblemView } from '../view/cluster-vie
 import { Acknowledgement } from './acknowledgement.tsx';
 import type { Subject } from './available-actions.ts';
 import { Command } from './command.tsx';
+import { IncidentLinks } from './incident-links.tsx';
 import type { LiveCluster } from './live-cluster.ts';
 import { useShortened } from './shortened.tsx';
 import { plainText, When } from './time.tsx';
@@ -73,11 +74,15 @@ function ProblemList({ problems, limit, ...handlers }: ListProps) {
   );
 }
 
-function ProblemLine({
+export function ProblemLine({
   problem,
   onChoose,
   cluster,
-}: Omit<ProblemsProps, 'view'> & { readonly problem: ProblemView | IncidentView }) {
+  isInPanel,
+}: Omit<ProblemsProps, 'view'> & {
+  readonly problem: ProblemView | IncidentView;
+  readonly isInPanel?: boolean;
+}) {
   const { level, text, sinceMs, atMs, cause, help, deed: action } = problem;
   const timeMs = sinceMs ?? atMs;
   return (
@@ -102,6 +107,7 @@ function ProblemLine({
           )}
         </Command>
       )}
+      <IncidentLinks id={'id' in problem && !isInPanel ? problem.id : undefined} runbook={problem.runbook} />
       {'id' in problem && <Acknowledgement incident={problem} cluster={cluster} />}
     </li>
   );

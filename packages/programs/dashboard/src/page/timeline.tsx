@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import type { PeriodView, Span, TimelineView } from '../view/cluster-view.ts';
 import { Acknowledged } from './acknowledgement.tsx';
 import type { Subject } from './available-actions.ts';
+import { IncidentLinks } from './incident-links.tsx';
 import { useShortened } from './shortened.tsx';
 import { clockText, plainText, spanText } from './time.tsx';
 
@@ -101,6 +102,7 @@ function Period({ period, axis, onChoose }: PeriodProps) {
                   {periodText(each)} <span>{each.id}</span>
                 </p>
                 {plainText(each.text)}
+                <IncidentLinks id={each.id} runbook={each.runbook} />
                 {each.acknowledged && <Acknowledged {...each.acknowledged} />}
               </li>
             ))}

@@ -129,6 +129,8 @@ export class DashboardServer {
         return respond((connection, body) =>
           this.#run(connection, ['alert', 'acknowledge', parseName(body)]),
         );
+      case 'POST /api/incident/post-mortem':
+        return respond((connection, body) => this.#run(connection, ['history', 'incident', parseName(body)]));
       case 'POST /api/resource/why':
         return respond((connection, body) => this.#run(connection, ['resource', 'why', parseName(body)]));
       case 'POST /api/resource/details':

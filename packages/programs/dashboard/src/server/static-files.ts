@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { renderManualPage } from './manual-page.ts';
 
 /** A static file of the dashboard, with its content type and ETag. */
 export interface StaticFile {
@@ -15,13 +16,25 @@ const FILES: Readonly<Record<string, readonly [file: string, type: string]>> = {
   '/icon.svg': ['icon.svg', 'image/svg+xml'],
 };
 
-/** Loads the dashboard's static files into memory. @param directory the build output directory */
+/**
+ * Loads the dashboard's static files into memory. The runbooks are among them, because an outage may have taken the
+ * way to the internet with it. @param directory the build output of the page, beside which the runbooks lie
+ */
 export function readStaticFiles(directory: URL): ReadonlyMap<string, StaticFile> {
-  return new Map(
-    Object.entries(FILES).map(([path, [file, type]]) => {
-      const body = readFileSync(new URL(file, directory));
-      const tag = `"${createHash('sha256').update(body).digest('base64url').slice(0, 16)}"`;
-      return [path, { type, body, tag }];
-    }),
+  const files = new Map<string, StaticFile>();
+  for (const [path, [file, type]] of Object.entries(FILES))
+    files.set(path, staticFile(type, readFileSync(new URL(file, directory))));
+  const manual = new URL('../manual/', directory);
+  const pages = readdirSync(manual, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.md'),
   );
+  for (const page of pages) {
+    const html = renderManualPage(readFileSync(new URL(page, manual), 'utf8'), page, pages);
+    files.set(`/manual/${page}`, staticFile('text/html; charset=utf-8', Buffer.from(html)));
+  }
+  return files;
+}
+
+function staticFile(type: string, body: Buffer): StaticFile {
+  return { type, body, tag: `"${createHash('sha256').update(body).digest('base64url').slice(0, 16)}"` };
 }

@@ -44,6 +44,8 @@ export interface ProblemView {
   readonly help?: string;
   /** The dashboard action equivalent to `help`, if there is one. */
   readonly deed?: OperatorAction;
+  /** The URL of the runbook on this server; absent if there is none. */
+  readonly runbook?: string;
   /** Set if an incident or `FencingView.failures` already reports this problem. */
   readonly reportedBy?: 'incident' | 'fencing';
 }
@@ -149,7 +151,7 @@ export interface Span {
 export interface PeriodView extends Span {
   /** Oldest first. */
   readonly incidents: readonly (Span &
-    Pick<IncidentView, 'id' | 'level' | 'text' | 'acknowledged'> & { readonly open: boolean })[];
+    Pick<IncidentView, 'id' | 'level' | 'text' | 'acknowledged' | 'runbook'> & { readonly open: boolean })[];
   /** The resources that are down now come first, and deleted ones last. Otherwise the longest is first. */
   readonly downtime: readonly {
     readonly resource: string;

@@ -1,5 +1,6 @@
 import { downtimeOf, type HistoryEvent, incidentsIn, type StatusReport, storiesOf } from '@holdfast/client';
 import type { PeriodView, Span, StoryView } from './cluster-view.ts';
+import { viewRunbook } from './view-problems.ts';
 
 const MAX_STORIES = 12;
 /** More marks than this cannot be told apart on a timeline. The latest are kept, and totals count all. */
@@ -22,13 +23,14 @@ export function viewPeriod(
   period: Span,
 ): PeriodView {
   const incidents = incidentsIn(events, status?.incidents)
-    .map(({ id, severity, summary, sinceMs, resolvedMs, acknowledged }) => ({
+    .map(({ id, code, severity, summary, sinceMs, resolvedMs, acknowledged }) => ({
       id,
       level: severity,
       text: summary,
       sinceMs,
       untilMs: resolvedMs ?? period.untilMs,
       open: resolvedMs === undefined,
+      ...viewRunbook(code),
       ...(acknowledged && { acknowledged }),
     }))
     .filter(({ untilMs }) => untilMs > period.sinceMs);

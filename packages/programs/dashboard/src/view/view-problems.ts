@@ -5,7 +5,14 @@ import {
   reportedId,
   type StatusReport,
 } from '@holdfast/client';
-import { explanationOf, isCoveredBy, type Problem, resourceProblems, sentenceOf } from '@holdfast/health';
+import {
+  explanationOf,
+  isCoveredBy,
+  type Problem,
+  RUNBOOKS,
+  resourceProblems,
+  sentenceOf,
+} from '@holdfast/health';
 import { isFenceAgent, resourceIdOf } from '@holdfast/model';
 import { actionForArguments } from '../actions/operator-action.ts';
 import type { IncidentView, ProblemView, ResourceView } from './cluster-view.ts';
@@ -25,6 +32,7 @@ export function viewProblems(problems: readonly Problem[], status: StatusReport)
       ...(atMs === undefined ? {} : { atMs }),
       ...(cause === undefined ? {} : { cause }),
       ...nextStep(help, problem.needsQuorum ? undefined : remedy),
+      ...viewRunbook(problem.code),
       ...(reportedBy ? { reportedBy } : {}),
     };
   });
@@ -53,8 +61,15 @@ export function viewIncidents({ incidents = [] }: StatusReport): IncidentView[] 
       sinceMs,
       ...(cause === null ? {} : { cause }),
       ...nextStep(help ?? undefined, remedy),
+      ...viewRunbook(code),
       ...(code === 'FENCING_FAILED' ? { reportedBy: 'fencing' } : {}),
     }));
+}
+
+/** Returns the link to the runbook that the command line and the alerts name for a code. */
+export function viewRunbook(code: keyof typeof RUNBOOKS): Pick<ProblemView, 'runbook'> {
+  const page = RUNBOOKS[code];
+  return page === undefined ? {} : { runbook: `/manual/${page}` };
 }
 
 /**
