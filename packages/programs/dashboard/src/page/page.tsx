@@ -106,7 +106,7 @@ function Overview({
     <div class={freshness === 'lost' || freshness === 'old' ? 'columns stale' : 'columns'}>
       <div class="wide">
         <Matrix view={view} onChoose={onChoose} />
-        <Timeline timeline={timeline} onChoose={onChoose} />
+        <Timeline timeline={timeline} isQuorate={view.quorate} onChoose={onChoose} />
         {stories && <RecentHistory stories={stories} />}
       </div>
       <aside>

@@ -7,6 +7,7 @@ import { useShortened } from './shortened.tsx';
 import { clockText, plainText, spanText } from './time.tsx';
 
 const PERIODS = {
+  outage: { label: 'Outage', axis: undefined },
   hour: { label: '1 hour', axis: ['1 h ago', '30 min', 'now'] },
   day: { label: '24 hours', axis: ['24 h ago', '12 h', 'now'] },
   week: { label: '7 days', axis: ['7 days ago', '', 'now'] },
@@ -14,36 +15,52 @@ const PERIODS = {
 
 export interface TimelineProps {
   readonly timeline: TimelineView | undefined;
+  readonly isQuorate: boolean;
   readonly onChoose: (subject: Subject) => void;
 }
 
-/** Shows the incidents and the downtime of each resource in the last hour, day or week. */
-export function Timeline({ timeline, onChoose }: TimelineProps) {
-  const [chosen, choose] = useState<keyof typeof PERIODS>('day');
+/** Shows the incidents and the downtime of each resource. It zooms to an outage until a period is selected. */
+export function Timeline({ timeline, isQuorate, onChoose }: TimelineProps) {
+  const [wanted, choose] = useState<keyof typeof PERIODS>('outage');
+  const chosen = timeline?.[wanted] || wanted !== 'outage' ? wanted : 'day';
+  const period = timeline?.[chosen];
+  const isUnreadable = timeline?.coverage === 'unavailable';
   return (
     <section class={`card timeline ${chosen}`} aria-label="Timeline">
       <div class="heading">
         <h2>Timeline</h2>
         <span class="joined">
-          {(['hour', 'day', 'week'] as const).map((each) => (
-            <button
-              type="button"
-              class="small"
-              key={each}
-              aria-pressed={each === chosen}
-              onClick={() => choose(each)}
-            >
-              {PERIODS[each].label}
-            </button>
-          ))}
+          {([...(timeline?.outage ? (['outage'] as const) : []), 'hour', 'day', 'week'] as const).map(
+            (each) => (
+              <button
+                type="button"
+                class="small"
+                key={each}
+                aria-pressed={each === chosen}
+                onClick={() => choose(each)}
+              >
+                {PERIODS[each].label}
+              </button>
+            ),
+          )}
         </span>
       </div>
-      {!timeline ? (
-        <p class="quiet">Reading the history …</p>
-      ) : timeline.coverage === 'unavailable' ? (
+      {!period && <p class="quiet">Reading the history …</p>}
+      {period && (!isUnreadable || period.downtime.length > 0) && (
+        <Period
+          period={period}
+          axis={PERIODS[chosen].axis ?? axisOf(period)}
+          isQuorate={isQuorate}
+          onChoose={onChoose}
+        />
+      )}
+      {isUnreadable && (
         <p class="quiet">The history is unavailable, or you do not have permission to read it.</p>
-      ) : (
-        <Period period={timeline[chosen]} axis={PERIODS[chosen].axis} onChoose={onChoose} />
+      )}
+      {!isQuorate && (
+        <p class="caution">
+          Without quorum, the current downtime is unknown. Outages may be longer than shown.
+        </p>
       )}
       {timeline?.coverage === 'partial' && (
         <p class="caution">Incomplete: part of the history could not be read.</p>
@@ -52,12 +69,12 @@ export function Timeline({ timeline, onChoose }: TimelineProps) {
   );
 }
 
-interface PeriodProps extends Pick<TimelineProps, 'onChoose'> {
+interface PeriodProps extends Pick<TimelineProps, 'isQuorate' | 'onChoose'> {
   readonly period: PeriodView;
   readonly axis: readonly string[];
 }
 
-function Period({ period, axis, onChoose }: PeriodProps) {
+function Period({ period, axis, isQuorate, onChoose }: PeriodProps) {
   const { incidents, downtime } = period;
   const [shown, more] = useShortened(downtime, 6);
   const resolved = incidents.filter(({ open }) => !open).reverse();
@@ -88,7 +105,7 @@ function Period({ period, axis, onChoose }: PeriodProps) {
           ))}
         </p>
       </div>
-      {downtime.length === 0 && <p class="quiet">No downtime was recorded.</p>}
+      {isQuorate && downtime.length === 0 && <p class="quiet">No downtime was recorded.</p>}
       {more}
       {resolved.length > 0 && (
         <details>
@@ -135,6 +152,10 @@ function Lane({ period, spans }: LaneProps) {
       ))}
     </div>
   );
+}
+
+function axisOf({ sinceMs, untilMs }: Span): string[] {
+  return [`${spanText(untilMs - sinceMs)} ago`, spanText((untilMs - sinceMs) / 2), 'now'];
 }
 
 function periodText({ sinceMs, untilMs }: Span): string {

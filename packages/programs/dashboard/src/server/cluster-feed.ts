@@ -3,6 +3,7 @@ import type { ClusterView, StoryView, TimelineView } from '../view/cluster-view.
 import { viewCluster } from '../view/view-cluster.ts';
 import { viewStories } from '../view/view-history.ts';
 import { HistoryCache } from './history-cache.ts';
+import { SeenOutages } from './seen-outages.ts';
 
 /** An update for the dashboard clients. Each `kind` is the name of a server-sent event. */
 export type FeedItem =
@@ -31,6 +32,8 @@ const POLL_MS = 2_000;
 const RENEW_MS = 60_000;
 /** The timeline is recomputed from cached events at least this often, because it ends at the present. */
 const TIMELINE_MS = 30_000;
+/** The same while the timeline is zoomed to an outage, whose growth is then visible. */
+const ZOOMED_TIMELINE_MS = 4_000;
 /** Debounce delay before the history is read, because events come in bursts. */
 const DEBOUNCE_MS = 1_500;
 /** Minimum interval between history queries, each of which makes every node scan a day of history. */
@@ -47,9 +50,11 @@ export class ClusterFeed {
   #storiesTimer: NodeJS.Timeout | undefined;
   #storiesAtMs = Number.NEGATIVE_INFINITY;
   #socketIndex = 0;
-  #history = new HistoryCache();
+  /** It outlives the subscribers, so that a reload of the page loses no outage. */
+  readonly #seen = new SeenOutages();
+  #history = new HistoryCache(this.#seen);
   #status: StatusReport | undefined;
-  #timelineAtMs = 0;
+  #timelineDueMs = 0;
 
   constructor(options: ClusterFeedOptions) {
     this.#options = options;
@@ -84,7 +89,7 @@ export class ClusterFeed {
     this.#storiesTimer = undefined;
     this.#storiesAtMs = Number.NEGATIVE_INFINITY;
     this.#last.clear();
-    this.#history = new HistoryCache();
+    this.#history = new HistoryCache(this.#seen);
     this.#status = undefined;
     this.#viewFingerprint = '';
   }
@@ -134,6 +139,7 @@ export class ClusterFeed {
   #publishStatus(status: StatusReport, client: ControlClient): void {
     const view = viewCluster(status);
     this.#status = status;
+    this.#seen.observe(status, Date.now());
     if (!this.#last.has('stories')) this.#readStoriesSoon(client, 0);
     const fingerprint = JSON.stringify({ ...view, ageMs: null, links: null });
     const isSame = fingerprint === this.#viewFingerprint && !this.#last.has('silent');
@@ -145,13 +151,14 @@ export class ClusterFeed {
         ? { kind: 'age', value: { ageMs: view.ageMs, links: view.links } }
         : { kind: 'view', value: view },
     );
-    if (this.#last.has('timeline') && (!isSame || performance.now() - this.#timelineAtMs > TIMELINE_MS))
+    if (this.#last.has('timeline') && (!isSame || performance.now() > this.#timelineDueMs))
       this.#publishTimeline();
   }
 
   #publishTimeline(): void {
-    this.#timelineAtMs = performance.now();
-    this.#publish({ kind: 'timeline', value: this.#history.timeline(this.#status, Date.now()) });
+    const value = this.#history.timeline(this.#status, Date.now());
+    this.#timelineDueMs = performance.now() + (value.outage ? ZOOMED_TIMELINE_MS : TIMELINE_MS);
+    this.#publish({ kind: 'timeline', value });
   }
 
   async #readHistory(client: ControlClient): Promise<void> {

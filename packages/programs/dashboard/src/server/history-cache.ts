@@ -6,7 +6,8 @@ import {
   type StatusReport,
 } from '@holdfast/client';
 import type { TimelineView } from '../view/cluster-view.ts';
-import { viewPeriod } from '../view/view-history.ts';
+import { outageZoomMs, viewPeriod } from '../view/view-history.ts';
+import { SeenOutages } from './seen-outages.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -21,6 +22,11 @@ export class HistoryCache {
   #day: TimelineView['coverage'] = 'unavailable';
   #week: TimelineView['coverage'] = 'unavailable';
   #weekDueMs = 0;
+  readonly #seen: SeenOutages;
+
+  constructor(seen = new SeenOutages()) {
+    this.#seen = seen;
+  }
 
   /** Returns all events of the last day, or none if the history is denied or unavailable. */
   async readDay(client: Pick<ControlClient, 'history'>, nowMs: number): Promise<readonly HistoryEvent[]> {
@@ -43,11 +49,16 @@ export class HistoryCache {
   }
 
   timeline(status: StatusReport | undefined, nowMs: number): TimelineView {
-    const events = [...this.#events.values()].sort((one, other) => one.atMs - other.atMs);
+    if (status) this.#seen.observe(status, nowMs);
+    const recorded = [...this.#events.values()].sort((one, other) => one.atMs - other.atMs);
+    const events = this.#seen.addTo(recorded, nowMs);
     const last = (spanMs: number) => viewPeriod(events, status, { sinceMs: nowMs - spanMs, untilMs: nowMs });
+    const day = last(DAY_MS);
+    const zoomMs = outageZoomMs(day, status?.quorate !== false);
     return {
+      ...(zoomMs !== undefined && { outage: last(zoomMs) }),
       hour: last(HOUR_MS),
-      day: last(DAY_MS),
+      day,
       week: last(WEEK_MS),
       coverage: this.#day === this.#week ? this.#day : 'partial',
     };

@@ -135,6 +135,8 @@ export interface StoryView {
 
 /** The incidents and outages of the last hour, day and week. */
 export interface TimelineView {
+  /** A period that just fits the current outage; absent if there is none. */
+  readonly outage?: PeriodView;
   readonly hour: PeriodView;
   readonly day: PeriodView;
   readonly week: PeriodView;

@@ -1,6 +1,7 @@
 import type { HistoryEvent, HistoryQuery } from '@holdfast/client';
 import { expect, it } from 'vitest';
 import { HistoryCache } from '../../src/server/history-cache.ts';
+import { sampleStatus } from '../sample-status.ts';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 100 * DAY_MS;
@@ -41,4 +42,30 @@ it('does not report an unreadable history as free of downtime', async () => {
   const cache = new HistoryCache();
   await cache.readDay({ history: () => Promise.reject(new Error('denied')) }, NOW_MS);
   expect(cache.timeline(undefined, NOW_MS).coverage).toBe('unavailable');
+});
+
+const downSince = (sinceMs: number) =>
+  sampleStatus({ resources: sampleStatus().resources.map((web) => ({ ...web, nodes: [], sinceMs })) });
+
+it('keeps an outage, and its zoom, when the quorum is lost', () => {
+  const cache = new HistoryCache();
+  cache.timeline(downSince(NOW_MS - 45_000), NOW_MS);
+  const { outage: zoomed } = cache.timeline(sampleStatus({ quorate: false }), NOW_MS + 900_000);
+  expect(zoomed?.downtime).toMatchObject([{ resource: 'web', totalMs: 45_000 }]);
+});
+
+it('replaces an outage that it has seen with the recorded one', async () => {
+  const cache = new HistoryCache();
+  cache.timeline(downSince(NOW_MS - 1_000), NOW_MS + 500);
+  const history = async () => ({ events: [outage(NOW_MS)], heard: [], unheard: [], isCut: false });
+  await cache.readDay({ history }, NOW_MS + 2_000);
+  expect(cache.timeline(sampleStatus(), NOW_MS + 2_000).day.downtime[0]?.totalMs).toBe(1_000);
+});
+
+it('zooms to an outage until some minutes after its end', () => {
+  const cache = new HistoryCache();
+  expect(cache.timeline(sampleStatus(), NOW_MS).outage).toBeUndefined();
+  expect(cache.timeline(downSince(NOW_MS - 45_000), NOW_MS).outage?.sinceMs).toBe(NOW_MS - 240_000);
+  expect(cache.timeline(sampleStatus(), NOW_MS + 60_000).outage).toBeDefined();
+  expect(cache.timeline(sampleStatus(), NOW_MS + 900_000).outage).toBeUndefined();
 });
