@@ -13,6 +13,7 @@ import { Command } from './command.tsx';
 import type { DatabaseKnowledge } from './database-knowledge.ts';
 import type { ActionResult, LiveCluster } from './live-cluster.ts';
 import { PowerOffForm } from './power-off-form.tsx';
+import { plainText } from './time.tsx';
 
 export interface ActionsProps {
   readonly subject: Subject;
@@ -229,13 +230,13 @@ function Lines({ lines }: { readonly lines: readonly string[] }) {
       {steps.length > 0 && (
         <ul class="steps">
           {steps.map((line) => (
-            <li key={line}>{line.trim()}</li>
+            <li key={line}>{plainText(line.trim())}</li>
           ))}
         </ul>
       )}
       {sentences.map((line, at) => (
         <p key={`${at} ${line}`} class={steps.length > 0 ? 'quiet' : ''}>
-          {line}
+          {plainText(line)}
         </p>
       ))}
     </>

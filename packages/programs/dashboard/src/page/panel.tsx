@@ -6,6 +6,7 @@ import { Failure } from './failure.tsx';
 import { stateOf } from './matrix-rows.ts';
 import { NodeSections } from './node-details.tsx';
 import { ResourceSections } from './resource-details.tsx';
+import { plainText } from './time.tsx';
 
 export interface PanelProps extends Omit<ActionsProps, 'knowledge'> {
   readonly onChoose: (subject: Subject) => void;
@@ -73,7 +74,7 @@ function ResourceState({ name, view }: StateProps) {
             ].join(', in ')
           : `Contains ${parts.map(({ id }) => id).join(', ')}`}
       </p>
-      {isPrimitive && !isExplained && first.reason !== undefined && <p>{first.reason}</p>}
+      {isPrimitive && !isExplained && first.reason !== undefined && <p>{plainText(first.reason)}</p>}
       {failed && <Failure resource={failed} isNamed={!isPrimitive} />}
     </div>
   );

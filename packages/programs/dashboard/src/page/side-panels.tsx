@@ -52,7 +52,7 @@ export function FencingList({ last }: Pick<FencingView, 'last'>) {
     <ul class="entries">
       {last.map(({ text: what, atMs, isBad }) => (
         <li key={`${atMs}${what}`} class={isBad ? 'fault' : ''}>
-          <time>{clockText(atMs)}</time> {what}
+          <time>{clockText(atMs)}</time> {plainText(what)}
         </li>
       ))}
     </ul>

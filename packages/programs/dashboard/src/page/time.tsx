@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { withPlainWording } from './wording.ts';
 
 /** Formats a duration in the largest fitting unit. */
 export function spanText(ms: number): string {
@@ -17,9 +18,9 @@ export function clockText(atMs: number): string {
   return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${time.slice(0, 5)}`;
 }
 
-/** Prepares a cluster message for display: ISO timestamps become local times, and `->` becomes an arrow. */
+/** Prepares a cluster message for display: plain words, local times for ISO timestamps, and real arrows. */
 export function plainText(text: string): string {
-  return text
+  return withPlainWording(text)
     .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (instant) => clockText(Date.parse(instant)))
     .replaceAll(' -> ', ' → ');
 }

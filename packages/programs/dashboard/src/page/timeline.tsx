@@ -143,7 +143,7 @@ function Lane({ period, spans }: LaneProps) {
         <i
           key={at}
           class={span.level}
-          title={`${periodText(span)} ${span.text ?? ''}`}
+          title={`${periodText(span)} ${plainText(span.text ?? '')}`}
           style={{
             right: percent(period.untilMs - span.untilMs),
             width: percent(span.untilMs - span.sinceMs),
