@@ -122,7 +122,7 @@ function viewResource(
 ): ResourceView {
   const resource = health.report;
   const { id, parents, agent, disabled, maintenance = false, reason, nodes } = resource;
-  const lost = nodes.filter((name) => unheard.has(name));
+  const lost = [...nodes, ...(resource.mayRunOn ?? [])].filter((name) => unheard.has(name));
   const lastSeen = [...new Set([...lost, ...(resource.lastSeen ?? []).map(({ node }) => node)])];
   const failedOn = status.failures
     .filter((each) => reportedId([resource], each.resource) === id)

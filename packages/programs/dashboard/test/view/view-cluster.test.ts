@@ -78,3 +78,14 @@ describe('the cluster view of the dashboard', () => {
     expect(viewCluster(status).resources[0]).toMatchObject({ state: 'unknown', level: 'note' });
   });
 });
+
+it('marks the lost node on which a blocked resource last ran', () => {
+  const { nodes, resources } = sampleStatus();
+  const view = viewCluster(
+    sampleStatus({
+      nodes: [nodes[0]!, { ...nodes[1]!, state: 'unclean' }],
+      resources: [{ ...resources[0]!, role: 'Stopped', nodes: [], blocked: true, mayRunOn: ['n2'] }],
+    }),
+  );
+  expect(view.resources[0]?.lastSeen).toEqual(['n2']);
+});
