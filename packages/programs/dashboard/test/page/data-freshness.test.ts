@@ -24,6 +24,7 @@ it('messages from the dashboard server itself do not count as updates from a hun
     '/api/session': () => Response.json({ key: 'key' }),
     '/api/live': () => new Response(live),
   };
+  vi.stubGlobal('addEventListener', () => {});
   vi.stubGlobal('location', { hash: '#key=secret', pathname: '/' });
   vi.stubGlobal('history', { replaceState: () => undefined });
   vi.stubGlobal('sessionStorage', { getItem: () => null, setItem: () => undefined });
