@@ -138,6 +138,10 @@ describe.skipIf(reason !== undefined)(
         await page.reload();
         await timeline.getByRole('button', { name: 'web' }).waitFor();
         await photograph('quorum');
+        expect(await page.getByRole('button', { name: 'Confirm power-off' }).count()).toBe(0);
+        expect(await page.locator('.command code').allTextContents()).not.toContainEqual(
+          expect.stringMatching(/^If /),
+        );
       } finally {
         resumeMember(cluster.record, third);
       }
@@ -154,6 +158,7 @@ describe.skipIf(reason !== undefined)(
       const confirm = await previewConfirmation(page);
       await confirm.waitFor();
       await photograph('confirm');
+      expect(await page.getByRole('dialog').textContent()).not.toContain('no resources would');
       await confirm.click();
       await page.getByRole('dialog').getByText(`confirmed that ${lost} is powered off`).first().waitFor();
       await page.keyboard.press('Escape');

@@ -202,7 +202,12 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: 
             ? 'This action is not possible'
             : 'The action failed'}
       </h3>
-      <Lines lines={lines} />
+      {/* The dry run compares with a plan in which the fencing succeeds, and so predicts no effect. */}
+      {ok && isForecast && action.kind === 'confirm' ? (
+        <p>{action.name} will count as fenced, and its resources can start on the other nodes.</p>
+      ) : (
+        <Lines lines={lines} />
+      )}
       {complaints.map((line) => (
         <p key={line} class={ok ? 'caution' : ''}>
           {line.replace(/^warning: /, '')}

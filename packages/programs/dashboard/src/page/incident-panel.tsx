@@ -36,7 +36,11 @@ export function IncidentPanel({ id, state: { view, timeline }, cluster, onChoose
         {typeof result === 'string' ? (
           <p class="quiet">{result}</p>
         ) : result.ok ? (
-          <pre>{result.lines.map(plainText).join('\n')}</pre>
+          <pre>
+            {result.lines.map((line, at) => (
+              <div key={at}>{plainText(line)}</div>
+            ))}
+          </pre>
         ) : (
           <p class="refused">{result.complaints.join(' ')}</p>
         )}

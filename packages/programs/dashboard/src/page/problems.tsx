@@ -84,6 +84,9 @@ export function ProblemLine({
   readonly isInPanel?: boolean;
 }) {
   const { level, text, sinceMs, atMs, cause, help, deed: action } = problem;
+  // Only the command is to be copied, and not the condition before it.
+  const [, condition, command = help] =
+    /^(.+?:) (holdfast .*)$/.exec(help?.startsWith('holdfast ') ? '' : (help ?? '')) ?? [];
   const timeMs = sinceMs ?? atMs;
   return (
     <li class={level}>
@@ -94,8 +97,9 @@ export function ProblemLine({
       </p>
       <p>{plainText(text)}</p>
       {cause !== undefined && <p class="quiet">{plainText(cause)}</p>}
-      {help !== undefined && (
-        <Command text={help}>
+      {condition !== undefined && <p>{condition}</p>}
+      {command !== undefined && (
+        <Command text={command}>
           {action && (
             <button
               type="button"

@@ -11,7 +11,7 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/peer pending timed out on joining the process group/g, 'the node took too long to join'],
   [/resource actions are unrunnable/g, 'its resources cannot be stopped or started'],
   [/deadman ticket was lost/g, 'a ticket with loss-policy=fence was lost'],
-  [/: configure(?=( \(version \d+\))?$)/, ' changed the configuration'],
+  [/: configure(?=( \(version \d+\))?( +\[\S+\])?$)/, ' changed the configuration'],
   [/: confirm-fenced (\S+):/, ' confirmed that $1 is powered off:'],
 ];
 

@@ -13,15 +13,13 @@ import {
   levelOf,
   lossOf,
   type NodeHealth,
-  nodeProblems,
   type Problem,
   type ResourceHealth,
 } from '@holdfast/health';
 import { isFenceAgent, resourceIdOf } from '@holdfast/model';
-import { actionForArguments } from '../actions/operator-action.ts';
 import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
 import { viewFencing } from './view-fencing.ts';
-import { viewFailures, viewIncidents, viewProblems } from './view-problems.ts';
+import { awaitsConfirmation, viewFailures, viewIncidents, viewProblems } from './view-problems.ts';
 
 const MEMBER_STATES: Readonly<Record<NodeReport['state'], string>> = {
   online: 'online',
@@ -64,7 +62,7 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
     sentence: headlineOf(status),
     problems: problemViews,
     incidents,
-    members: nodes.map((node) => viewMember(node, status, problems)),
+    members: nodes.map((node) => viewMember(node, status)),
     resources: resources.map((each) => ({
       ...viewResource(each, status, about.get(each.report.id) ?? [], unheard),
       ...failures.get(each.report.id),
@@ -78,20 +76,11 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
   };
 }
 
-function viewMember(
-  { report: node, level, isKnown }: NodeHealth,
-  status: StatusReport,
-  problems: readonly Problem[],
-): MemberView {
+function viewMember({ report: node, level, isKnown }: NodeHealth, status: StatusReport): MemberView {
   const { leader, resources, forecast, quorate } = status;
   const { name, voter, witness, standby, standbyOnFail = false, maintenance, links } = node;
   const down = node.state === 'online' ? links.filter(({ up }) => !up).map(({ link }) => link) : [];
   const loss = quorate ? forecast?.find(({ member }) => member === name) : undefined;
-  // A merged problem has the remedy of only one of its nodes.
-  const awaitsConfirmation = [...nodeProblems(node, status), ...problems].some(({ remedy }) => {
-    const action = remedy && actionForArguments(remedy.arguments);
-    return action?.kind === 'confirm' && action.name === name;
-  });
   const marks = [
     name === leader ? 'leader' : '',
     witness ? 'witness' : voter ? '' : 'non-voting',
@@ -109,7 +98,7 @@ function viewMember(
     ...(node.addresses && { addresses: node.addresses }),
     runs: resources.filter((each) => !isFenceAgent(each.agent) && each.nodes.includes(name)).length,
     ...(isKnown ? {} : { unknown: true }),
-    ...(awaitsConfirmation && { awaitsConfirmation }),
+    ...(awaitsConfirmation(node, status) && { awaitsConfirmation: true }),
     ...(loss ? { loss: lossOf(loss) } : {}),
   };
 }

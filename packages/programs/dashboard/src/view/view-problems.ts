@@ -4,10 +4,12 @@ import {
   type Remedy,
   reportedId,
   type StatusReport,
+  warningsOf,
 } from '@holdfast/client';
 import {
   explanationOf,
   isCoveredBy,
+  nodeProblems,
   type Problem,
   RUNBOOKS,
   resourceProblems,
@@ -31,7 +33,7 @@ export function viewProblems(problems: readonly Problem[], status: StatusReport)
       ...(sinceMs === undefined ? {} : { sinceMs }),
       ...(atMs === undefined ? {} : { atMs }),
       ...(cause === undefined ? {} : { cause }),
-      ...nextStep(help, problem.needsQuorum ? undefined : remedy),
+      ...nextStep(help, problem.needsQuorum ? undefined : remedy, status),
       ...viewRunbook(problem.code),
       ...(reportedBy ? { reportedBy } : {}),
     };
@@ -50,8 +52,8 @@ export function viewFailures(status: StatusReport): Map<string, Pick<ResourceVie
 }
 
 /** Returns the open incidents, most severe first. */
-export function viewIncidents({ incidents = [] }: StatusReport): IncidentView[] {
-  return incidents
+export function viewIncidents(status: StatusReport): IncidentView[] {
+  return (status.incidents ?? [])
     .toSorted((one, other) => Number(other.severity === 'critical') - Number(one.severity === 'critical'))
     .map(({ id, code, severity, summary, cause, help, remedy, sinceMs, acknowledged }) => ({
       id,
@@ -60,7 +62,7 @@ export function viewIncidents({ incidents = [] }: StatusReport): IncidentView[] 
       text: summary,
       sinceMs,
       ...(cause === null ? {} : { cause }),
-      ...nextStep(help ?? undefined, remedy),
+      ...nextStep(help ?? undefined, remedy, status),
       ...viewRunbook(code),
       ...(code === 'FENCING_FAILED' ? { reportedBy: 'fencing' } : {}),
     }));
@@ -76,10 +78,27 @@ export function viewRunbook(code: keyof typeof RUNBOOKS): Pick<ProblemView, 'run
  * A remedy with a precondition gets no button, because the operator must check something first. The confirmation of a
  * lost node is the exception: its form asks for that check.
  */
-function nextStep(help: string | undefined, remedy: Remedy | undefined): Pick<ProblemView, 'help' | 'deed'> {
+function nextStep(
+  help: string | undefined,
+  remedy: Remedy | undefined,
+  status: StatusReport,
+): Pick<ProblemView, 'help' | 'deed'> {
   const action = remedy && actionForArguments(remedy.arguments);
-  const deed = remedy?.precondition === undefined || action?.kind === 'confirm' ? action : undefined;
+  // An incident keeps its remedy for a while after the node has been fenced, and when the quorum is lost.
+  const isOffered =
+    action?.kind === 'confirm'
+      ? status.nodes.some((node) => node.name === action.name && awaitsConfirmation(node, status))
+      : remedy?.precondition === undefined;
+  const deed = isOffered ? action : undefined;
   return { ...(help !== undefined && { help }), ...(deed && { deed }) };
+}
+
+/** Returns whether the status suggests `node confirm` for a node. Without quorum, only a tie of two can be ended so. */
+export function awaitsConfirmation(node: NodeReport, status: StatusReport): boolean {
+  return [...(status.quorate ? nodeProblems(node, status) : []), ...warningsOf(status)].some(({ remedy }) => {
+    const action = remedy && actionForArguments(remedy.arguments);
+    return action?.kind === 'confirm' && action.name === node.name;
+  });
 }
 
 /** Returns whether a problem is a failed or unreachable fence device, or a lost node whose fencing has failed. */

@@ -31,3 +31,20 @@ it('passes --powered-off only if the operator has stated it', () => {
 it.each([undefined, ' ', 'a\nb'])('refuses the reason %j', (reason) => {
   expect(() => parseAction({ ...CONFIRM, poweredOff: true, reason })).toThrow(/needs a reason/);
 });
+
+it('offers the confirmation without quorum only where the status suggests it', () => {
+  const [own, peer] = sampleStatus().nodes;
+  const alone = { quorate: false, leader: null, nodes: [own!, { ...peer!, state: 'unclean' as const }] };
+  expect(viewCluster(sampleStatus(alone)).members[1]?.awaitsConfirmation).toBeUndefined();
+  const remedy = {
+    precondition: 'If it is off',
+    arguments: ['node', 'confirm', 'n2', '--powered-off', '--reason', 'TEXT'],
+  };
+  const warningDetails = [
+    { code: 'FENCING_UNCONFIRMED', text: 'unknown', level: 'critical', nodes: ['n2'], resources: [], remedy },
+  ] as never;
+  expect(
+    viewCluster(sampleStatus({ ...alone, warnings: ['unknown'], warningDetails })).members[1]
+      ?.awaitsConfirmation,
+  ).toBe(true);
+});

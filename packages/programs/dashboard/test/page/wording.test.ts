@@ -13,6 +13,7 @@ it('describes a change without a reason, and keeps a reason that a user gave', (
   expect(plainText('agent on n1: configure (version 3)')).toBe(
     'agent on n1 changed the configuration (version 3)',
   );
+  expect(plainText('agent: configure  [v3]')).toBe('agent changed the configuration  [v3]');
   expect(plainText('ann: configure the new pool (version 3)')).toBe(
     'ann: configure the new pool (version 3)',
   );
