@@ -2,7 +2,14 @@ import { isHarmful, type ResourceReport, type StatusReport } from '@holdfast/pro
 import { assess, isUnheard } from './assess.ts';
 import { listed } from './listed.ts';
 import { lossSentence } from './loss-sentence.ts';
-import { instancesOf, isService, isServing, type ResourceHealth } from './resource-health.ts';
+import {
+  instancesOf,
+  isKnownStopped,
+  isService,
+  isServing,
+  mayRunUnseen,
+  type ResourceHealth,
+} from './resource-health.ts';
 import { standbySentence } from './ticket-text.ts';
 
 /** Counts of services by state. Fence devices are not counted. */
@@ -137,18 +144,33 @@ function servicesSentence(status: StatusReport): string {
   if (wanted === 0) return 'No resources are expected to run.';
   const faulty = assess(status).wanted.filter(hasProblem);
   if (faulty.length > 0) {
-    const isStopped = ({ report, state }: ResourceHealth) => report.nodes.length === 0 && state !== 'unknown';
-    const [one, many] = faulty.every(isStopped)
-      ? ['is not running', 'are not running']
-      : ['has a problem', 'have problems'];
-    const names = listed(faulty.map(({ report }) => report.id));
-    return `${faulty.length} of ${count(wanted, 'resource')} ${faulty.length === 1 ? one : many}: ${names}.`;
+    const unseen = faulty.map(({ report }) => report).filter(mayRunUnseen);
+    const others = faulty.filter(({ report }) => !mayRunUnseen(report));
+    return [...unseenSentences(unseen, status), ...faultSentences(others, wanted)].join(' ');
   }
   const all = wanted === 1 ? 'The only resource is running' : `All ${wanted} resources are running`;
   if (unwatched === 0) return `${all}.`;
   const some = `${unwatched} of them ${unwatched === 1 ? 'is' : 'are'}`;
   const subject = wanted === 1 ? 'it is' : unwatched === wanted ? 'they are' : some;
   return `${all}, as far as is known: ${subject} in maintenance mode and not monitored.`;
+}
+
+function unseenSentences(unseen: readonly ResourceReport[], status: StatusReport): string[] {
+  if (unseen.length === 0) return [];
+  const share = `${unseen.length} of ${count(assess(status).wanted.length, 'resource')}`;
+  const unknown = `The state of ${share} is unknown: ${listed(unseen.map(({ id }) => id))}.`;
+  const nodes = [...new Set(unseen.flatMap(({ mayRunOn = [] }) => mayRunOn))];
+  if (nodes.length === 0) return [unknown];
+  return [unknown, `${unseen.length === 1 ? 'It' : 'They'} may still be running on ${listed(nodes)}.`];
+}
+
+function faultSentences(faulty: readonly ResourceHealth[], wanted: number): string[] {
+  if (faulty.length === 0) return [];
+  const [one, many] = faulty.every(isKnownStopped)
+    ? ['is not running', 'are not running']
+    : ['has a problem', 'have problems'];
+  const names = listed(faulty.map(({ report }) => report.id));
+  return [`${faulty.length} of ${count(wanted, 'resource')} ${faulty.length === 1 ? one : many}: ${names}.`];
 }
 
 function count(number: number, noun: string): string {

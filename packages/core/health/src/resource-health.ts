@@ -64,6 +64,20 @@ export function isAsConfigured({ state, service }: ResourceHealth): boolean {
   return state === 'running' || service === 'off';
 }
 
+/**
+ * Returns whether a resource is reported on no node, although nothing shows that it has stopped. No view may call it
+ * stopped, because that invites a start by hand. A blocked one still counts as `down`, so that it raises an alert.
+ */
+export function mayRunUnseen({ role, nodes, blocked, failed, mayRunOn }: ResourceReport): boolean {
+  // A resource that never ran because its agent is unusable is both blocked and failed.
+  return nodes.length === 0 && (role === 'Unknown' || (blocked && (!failed || mayRunOn !== undefined)));
+}
+
+/** Returns whether the resource is known to run nowhere. */
+export function isKnownStopped({ report, state }: ResourceHealth): boolean {
+  return report.nodes.length === 0 && state !== 'unknown' && !mayRunUnseen(report);
+}
+
 /** Returns whether the resource counts as a service, which excludes fence devices and deleted resources. */
 export function isService({ agent, removed }: ResourceReport): boolean {
   return !removed && !isFenceAgent(agent);

@@ -34,6 +34,8 @@ export interface ResourceFacts {
   readonly found: InstancesByResource;
   /** Resources that may still be running on a lost node. */
   readonly held: ReadonlySet<string>;
+  /** The nodes that are lost and not fenced. @default none */
+  readonly lost?: readonly string[];
   /** Per resource, a lost node that has not probed it, and whether that blocks only its promotion. @default none */
   readonly unprobed?: ReadonlyMap<string, { readonly node: string; readonly promotedRole: boolean }>;
   /** Resources that keep running on a node that left in maintenance. */
@@ -88,6 +90,7 @@ export function resourceReports(
     bundles: resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
     found: leadership.reading.latest().instances,
     held: heldBy(replica.state, replica.facts, 'lost'),
+    lost: [...replica.state.members.values()].flatMap(({ name, status }) => (status === 'lost' ? name : [])),
     unprobed: unprobedResources(replica),
     away: heldBy(replica.state, replica.facts, 'left'),
     unreported: unreportedInstances(replica, leadership),
@@ -316,7 +319,7 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
     report.blocked || isHeld || unknownOn !== undefined || refused.has(id) || unusable !== undefined;
   const isAgentBroken = report.blocked && !report.failed && !isHeld && facts.brokenAgents?.has(id);
   const absent = isHeld
-    ? 'it may still be running on a lost node that has not been fenced'
+    ? heldReason([...report.nodes, ...mayRunOn].filter((node) => facts.lost?.includes(node)))
     : isAway
       ? 'it keeps running, unmanaged, on a node whose daemon was stopped in maintenance'
       : undefined;
@@ -352,6 +355,13 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
       ? why()
       : { reason: exit ?? facts.postponed.get(id) ?? null }),
   };
+}
+
+function heldReason(lost: readonly string[]): string {
+  const nodes = [...new Set(lost)];
+  if (nodes.length === 0) return 'it may still be running on a lost node that has not been fenced';
+  const state = nodes.length === 1 ? 'is lost and has' : 'are lost and have';
+  return `it may still be running on ${nodes.join(', ')}, which ${state} not been fenced`;
 }
 
 function lockReason(

@@ -1,4 +1,5 @@
 import { type CopyReport, type ResourceReport, withBundlesSplit } from '@holdfast/client';
+import { mayRunUnseen } from '@holdfast/health';
 import { nodeNames } from './fold-nodes.ts';
 import { instancesOf } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
@@ -62,6 +63,7 @@ function statesOf(resource: ResourceReport, paint: Paint): string {
         : roleOf({ ...instance, disabled: resource.disabled }, paint);
     nodesByState.set(state, [...(nodesByState.get(state) ?? []), node]);
   }
+  if (mayRunUnseen(resource) && !resource.failed) return paint.warn('Unknown');
   if (nodesByState.size === 0) return roleOf(resource, paint);
   return [...nodesByState].map(([state, nodes]) => `${state} ${nodeNames(nodes, ' ')}`).join(', ');
 }

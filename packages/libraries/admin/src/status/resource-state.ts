@@ -4,6 +4,7 @@ import {
   drillNodeOf,
   instancesOf,
   isServing,
+  mayRunUnseen,
   problemsOf,
   sentenceOf,
 } from '@holdfast/health';
@@ -101,7 +102,8 @@ function explainReported(status: StatusReport | undefined, id: string): string {
   if (missing) return `${missing.resource} is not running${missing.reason ? `: ${missing.reason}` : ''}`;
   const why = report.reason ? `: ${report.reason}` : '';
   if (report.exitedOn && !report.failed) return `${report.id} is not known to be running${why}`;
-  const state = report.failed ? `FAILED (${report.role})` : report.role;
+  const role = mayRunUnseen(report) ? 'Unknown' : report.role;
+  const state = report.failed ? `FAILED (${report.role})` : role;
   return `${report.id} is ${state}${report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : ''}${why}`;
 }
 

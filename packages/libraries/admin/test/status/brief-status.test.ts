@@ -108,7 +108,8 @@ describe('the brief status', () => {
       ]),
     });
     expect(text).toMatchInlineSnapshot(`
-      "7 of 8 resources are not running: db, r1, r2 and 4 more.
+      "The state of 6 of 8 resources is unknown: r1, r2, r3 and 3
+      more. 1 of 8 resources is not running: db.
 
       ! n3 is lost and not fenced since 14:07:50 (2 min)
           resources may still be running there, and stay blocked

@@ -1,0 +1,25 @@
+import { headlineOf, problemsOf } from '@holdfast/health';
+import { clusterWith, type InMemoryWorld, POWER, serviceOn } from '@holdfast/in-memory-cluster';
+import type { StatusReport } from '@holdfast/protocol';
+import { expect, test } from 'vitest';
+
+function statusOf(world: InMemoryWorld, name = world.leader()?.name ?? ''): StatusReport {
+  const status = world.host(name).node?.status();
+  if (!status) throw new Error(`${name} has no status`);
+  return status;
+}
+
+test('a blocked resource is unknown, and the status names the node on which it last ran', () => {
+  const world = clusterWith(3, POWER, serviceOn('db', 'n3'));
+  world.fenceWorks = false;
+  world.kill('n3', false);
+  world.run(20_000);
+  expect(world.where('db')).toEqual(['n3']);
+  const status = statusOf(world);
+  expect(headlineOf(status)).toBe(
+    'The state of 1 of 1 resource is unknown: db. It may still be running on n3.',
+  );
+  expect(problemsOf(status).find(({ subjects }) => subjects.includes('db'))?.cause).toBe(
+    'it may still be running on n3, which is lost and has not been fenced',
+  );
+});
