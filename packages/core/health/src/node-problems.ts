@@ -1,5 +1,6 @@
 import { type FenceReport, type NodeReport, type StatusReport, warningsOf } from '@holdfast/protocol';
 import { being, command, type Problem } from './problem.ts';
+import { disabledFenceDevices } from './resource-health.ts';
 
 /** Returns the problems of one node: first that of its state, if it has one, and last that of its links. */
 export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] {
@@ -67,7 +68,7 @@ function stateProblems(node: NodeReport, status: StatusReport): Problem[] {
         : '';
       const cause =
         failure && failure.action !== 'on'
-          ? `fencing failed: ${failure.error}`
+          ? `fencing failed: ${failure.error}${failure.device ? '' : disabledDevicesClause(status)}`
           : `resources may still be running there, and ${blocked}stay blocked until fencing is confirmed`;
       const remedy = command('node', 'confirm', name, '--help');
       return [
@@ -98,6 +99,14 @@ function stateProblems(node: NodeReport, status: StatusReport): Problem[] {
       return [{ ...down, code: 'NODE_NOT_UNFENCED', text, cause, ...command('history', '--node', name) }];
     }
   }
+}
+
+/** A disabled device is the likely reason why none was found for a node. */
+function disabledDevicesClause(status: StatusReport): string {
+  const ids = disabledFenceDevices(status);
+  if (ids.length === 0) return '';
+  const subject = ids.length === 1 ? `device ${ids[0]} is` : `devices ${ids.join(', ')} are`;
+  return `; the fence ${subject} disabled (to enable: holdfast resource start ${ids.join(' ')})`;
 }
 
 /** Returns the last attempt to fence or unfence this incarnation if it failed, even while a retry is pending. */

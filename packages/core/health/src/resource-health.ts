@@ -83,6 +83,13 @@ export function isService({ agent, removed }: ResourceReport): boolean {
   return !removed && !isFenceAgent(agent);
 }
 
+/** Returns the ids of the fence devices that an operator has disabled. */
+export function disabledFenceDevices({ resources }: Pick<StatusReport, 'resources'>): string[] {
+  return resources.flatMap(({ id, agent, disabled, removed }) =>
+    disabled && !removed && isFenceAgent(agent) ? id : [],
+  );
+}
+
 /** Returns whether an instance has no start, stop, change of role or migration in progress. */
 export function isSteady({ role }: Instance): boolean {
   return STEADY.has(role);

@@ -1,5 +1,6 @@
 import { isVotePresent, stallOf } from '@holdfast/cluster-state';
 import { countVoters, majoritySize } from '@holdfast/consensus';
+import { listed } from '@holdfast/health';
 import { FAILOVER_ALTERNATIVES, namedExclusive } from '@holdfast/model';
 import { type FenceReport, type Remedy, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import { availabilityShare, guaranteesOf } from './guarantees.ts';
@@ -191,7 +192,8 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
   const { voters, object } = consensus.members.members;
   if (!isConfigured) {
     if (availabilityShare(context) === 'all') return [];
-    if (!facts.value('unsafe-recovery')) return watchdogWarnings(context);
+    if (!facts.value('unsafe-recovery'))
+      return watchdogWarnings(context).map((each) => disabledDeviceWarning(context, each) ?? each);
     return voters.length === 2 && object === undefined
       ? [
           statusWarning(
@@ -214,6 +216,25 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
     'a short pause gets a node fenced, and an election can restart resources.';
   const unsafe = facts.value('unsafe-recovery') ? [statusWarning('UNSAFE_RECOVERY', text)] : [];
   return [...unsafe, ...untestedFencingWarnings(context)];
+}
+
+/** Returns the warning that replaces `NO_FENCING` if fence devices exist, and have merely been disabled. */
+function disabledDeviceWarning(context: StatusView, { nodes }: StatusWarning): StatusWarning | undefined {
+  const { facts } = context.replica;
+  const ids = [...facts.primitives].flatMap(([id, { primitive }]) =>
+    primitive.class === 'stonith' ? id : [],
+  );
+  if (ids.length === 0 || context.fenceSetup.devices.length > 0) return undefined;
+  const [subject, pronoun] =
+    ids.length === 1 ? [`device ${ids[0]} is`, 'it'] : [`devices ${listed(ids)} are`, 'them'];
+  const lost = nodes.length === 0 ? 'a lost node' : `${nodes.join(' or ')}, where no watchdog is armed`;
+  const fact = `The fence ${subject} disabled: ${exclusiveText(context)} are not recovered from ${lost}.`;
+  return statusWarning('NO_FENCING', fact, {
+    nodes,
+    ...(!facts.value('fencing-enabled') && { advice: 'The option fencing-enabled is also false.' }),
+    remedy: { purpose: `To enable ${pronoun}`, arguments: ['resource', 'start', ...ids] },
+    resources: ids,
+  });
 }
 
 /** Returns true while a node is drained, or has left the cluster or been fenced. */

@@ -23,3 +23,25 @@ test('a blocked resource is unknown, and the status names the node on which it l
     'it may still be running on n3, which is lost and has not been fenced',
   );
 });
+
+const deviceFor = (id: string, nodes: string, meta = '') =>
+  `primitive ${id} stonith:fence_dummy params pcmk_host_list="${nodes}" ${meta}`;
+const DISABLED = 'meta target-role=Stopped';
+
+test('a disabled fence device is called that, with the command that enables it', () => {
+  const world = clusterWith(3, deviceFor('power', 'n1 n2 n3', DISABLED), serviceOn('db', 'n3'));
+  expect(problemsOf(statusOf(world)).find(({ code }) => code === 'NO_FENCING')).toMatchObject({
+    text: 'The fence device power is disabled: exclusive resources are not recovered from a lost node.',
+    help: 'holdfast resource start power',
+  });
+});
+
+test('a fencing that finds no device names the disabled one', () => {
+  const devices = [deviceFor('rest', 'n1 n2'), deviceFor('third', 'n3', DISABLED)];
+  const world = clusterWith(3, ...devices, serviceOn('db', 'n3'));
+  world.kill('n3', false);
+  world.run(20_000);
+  expect(problemsOf(statusOf(world))[0]?.cause).toContain(
+    'the fence device third is disabled (to enable: holdfast resource start third)',
+  );
+});

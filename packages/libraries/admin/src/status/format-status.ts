@@ -7,7 +7,7 @@ import {
   type TicketReport,
   ticketStateText,
 } from '@holdfast/client';
-import { retryAfter } from '@holdfast/health';
+import { disabledFenceDevices, retryAfter } from '@holdfast/health';
 import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { foldNodes } from './fold-nodes.ts';
 import { formatLinks } from './format-links.ts';
@@ -196,15 +196,15 @@ function formatFencing(status: StatusReport, format: StatusFormat): string[] {
   const { paint } = format;
   const { fencing } = status;
   const isMixed = status.resources.some(({ guarantee }) => guarantee === 'availability');
+  const disabled = disabledFenceDevices(status);
+  const lack = disabled.length > 0 ? `DISABLED (${disabled.join(', ')})` : 'NOT CONFIGURED';
   const state = fencing.unsafe
     ? paint.bad('UNSAFE: lost nodes are assumed to be down without fencing')
     : fencing.configured
       ? 'configured'
       : fencing.unneeded
         ? 'not needed: all resources have guarantee=availability'
-        : paint.warn(
-            `NOT CONFIGURED: ${isMixed ? 'exclusive ' : ''}resources of a lost node are not recovered`,
-          );
+        : paint.warn(`${lack}: ${isMixed ? 'exclusive ' : ''}resources of a lost node are not recovered`);
   return [
     `  * State: ${state}`,
     ...[describeLongestFailover(status) ?? []].flat().map((text) => `  * Longest failover: ${text}`),

@@ -284,7 +284,12 @@ function checkFencing({ status }: CheckInput): Finding[] {
     return [{ level: 'good', subject, text }];
   }
   if (!configured) {
-    const what = devices.length > 0 ? 'disabled (fencing-enabled)' : 'not configured';
+    const ids = devices.map(({ id }) => id);
+    const isStopped = devices.length > 0 && devices.every(({ disabled }) => disabled);
+    const what =
+      devices.length === 0
+        ? 'not configured'
+        : `disabled (${isStopped ? ids.join(', ') : 'fencing-enabled'})`;
     const having = (wanted: string) =>
       status.resources.filter(({ guarantee }) => guarantee === wanted).map(({ id }) => id);
     const named = namedExclusive({ available: having('availability'), exclusive: having('exclusivity') });
@@ -292,6 +297,8 @@ function checkFencing({ status }: CheckInput): Finding[] {
     const text = unsafe
       ? `${what}, and "unsafe-recovery" is on: a network partition can run a resource twice (split brain)`
       : `${what}: ${resources} of a lost node do not fail over until an operator confirms that it is powered off`;
+    if (isStopped)
+      return [{ level: 'problem', subject, text, action: `holdfast resource start ${ids.join(' ')}` }];
     const action =
       devices.length > 0
         ? 'holdfast configure property fencing-enabled=true'
