@@ -295,10 +295,18 @@ function stateWithStaleLog(context: StatusView, name: string): 'unknown' | 'pend
   const { leader, commitStalledSinceMs = nowMs } = replica.consensus;
   const record = replica.state.members.get(name);
   const isAdmitted = record?.status === 'admitted';
-  if (isAdmitted && membership.stateOf(name) === 'silent') return 'unknown';
+  if (isAdmitted && (membership.stateOf(name) === 'silent' || isNeverHeard(context, name))) return 'unknown';
   if (leader !== undefined && nowMs - commitStalledSinceMs < timing.detectionMs) return undefined;
   if (name === options.name) return isAdmitted && record.incarnation === incarnation ? undefined : 'pending';
   return isAdmitted && membership.stateOf(name) !== 'alive' ? 'unknown' : undefined;
+}
+
+/** After an outage of all nodes, the log lists a peer as admitted until its grace period ends. */
+function isNeverHeard(context: StatusView, name: string): boolean {
+  const { membership } = context;
+  const state = membership.stateOf(name);
+  if (state !== 'waiting' && state !== 'lost') return false;
+  return membership.peer(name)?.incarnation === undefined && !isVotePresent(context, name);
 }
 
 /** How long a multiply-active incident stays in the status, so that an operator sees it the next morning. */

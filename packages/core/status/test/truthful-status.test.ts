@@ -45,3 +45,12 @@ test('a fencing that finds no device names the disabled one', () => {
     'the fence device third is disabled (to enable: holdfast resource start third)',
   );
 });
+
+test('a peer that has not been heard since an outage of all nodes is not online', () => {
+  const world = clusterWith(3, POWER, serviceOn('db', 'n1'));
+  for (const name of ['n1', 'n2', 'n3']) world.kill(name, true);
+  for (const name of ['n1', 'n2']) world.boot(name);
+  world.run(8000);
+  for (const name of ['n1', 'n2'])
+    expect(statusOf(world, name).nodes.map(({ state }) => state)).toEqual(['online', 'online', 'unknown']);
+});
