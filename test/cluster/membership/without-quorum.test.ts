@@ -152,15 +152,13 @@ test('neither an editor nor a change of a ticket starts from the copy', async ()
     tool('crm_ticket', '-t', 'other', '-D', 'owner'),
   ]);
   expect([edit.code, existsSync(opened), ticket.code]).toEqual([69, false, 102]);
-  expect(edit.err).toContain('holdfast cluster recover');
+  expect(edit.err).toContain('or repair the links to them');
 });
 
 test('a change that its copy already has fails all the same, with the remedy of the status', async () => {
   const { code, out, err } = await run(ResourceStop, 'web');
   expect([code, out]).toEqual([69, '']);
-  expect(err).toMatch(
-    /Detail: 1 of 3 votes.*\n +Hint: If those nodes are permanently lost: holdfast cluster recover/,
-  );
+  expect(err).toMatch(/Detail: 1 of 3 votes.*\n +Hint: Start \S+ and \S+, or repair the links to them/);
 });
 
 test('a changed name is refused with the procedure', async () => {

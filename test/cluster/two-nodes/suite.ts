@@ -322,7 +322,7 @@ export function testTwoMachines(setup: string, takes: (event: string) => boolean
 
     // This test excludes one node from the cluster, so it must run last.
     if (setup === 'no fencing')
-      test('a stopped node that is the only survivor recovers with the command that its status prints', async () => {
+      test('a stopped node that is the only survivor recovers with the documented command', async () => {
         const { runner, idle } = await eventContext();
         await idle.holdfast('cluster stop');
         await until(`the end of the daemon on ${idle.name}`, 60_000, () => !idle.daemonRuns());
@@ -330,14 +330,12 @@ export function testTwoMachines(setup: string, takes: (event: string) => boolean
         await cluster.powerOff(runner);
         idle.startDaemon();
         await idle.awaitDaemon();
-        const help = /^ +> holdfast (cluster recover --survivor .*?)\s*$/m;
-        const command = await until(
-          'the suggested command',
-          60_000,
-          async () => help.exec(await idle.holdfast('status'))?.[1],
+        // The status names the command only after ten minutes.
+        await until('the lack of quorum', 60_000, async () =>
+          /is\s+waiting\s+for/.test(await idle.holdfast('status')),
         );
         const documented = documentedArguments('cluster recover');
-        expect(command).toBe(documented.replace('m1', idle.name).replace('"m2 was destroyed"', 'TEXT'));
+        const command = documented.replace('m1', idle.name).replace('"m2 was destroyed"', 'TEXT');
         await idle.holdfast(command);
         await confirmOff(runner, idle);
       });

@@ -176,11 +176,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     finding: /^L6-stop-cause: .* stop of vm.* without a cause/,
     seed: 294,
   },
-  'refused-advice': {
-    patches: [expression('core/status/src/vote-warnings.ts', 'running.length < 2', 'true')],
-    finding: /^L8-advice: .*cluster recover.* is refused/,
-    seed: 4,
-  },
   'implied-unique': {
     patches: [
       expression(

@@ -9,7 +9,7 @@ import {
 import { isCoveredBy } from './incidents/incident-coverage.ts';
 import { listed } from './listed.ts';
 import { nodeProblems } from './node-problems.ts';
-import { mergeProblems, type Problem, type ProblemLevel, remedied, warningProblem } from './problem.ts';
+import { mergeProblems, type Problem, type ProblemLevel, warningProblem } from './problem.ts';
 import { assessResource, isAsConfigured, isService, type ResourceHealth } from './resource-health.ts';
 import { resourceProblems } from './resource-problems.ts';
 
@@ -118,13 +118,13 @@ function quorumProblems(status: StatusReport): Problem[] {
       .filter(({ name, voter, state }) => voter && name !== answeredBy && state !== 'online')
       .map(({ name }) => name);
     const counted = `${votes.present} of ${votes.total} votes present, ${votes.needed} needed`;
-    const precondition = 'If the missing nodes are permanently lost';
     found.push({
       code: 'NO_QUORUM',
       level: 'critical',
       subjects: [],
       text: missing.length === 0 ? `${counted}.` : `${counted}: no contact with ${listed(missing)}.`,
-      ...remedied(isElecting ? undefined : { precondition, arguments: ['cluster', 'recover', '--help'] }),
+      // Only the warning knows whether quorum has been lost for long enough to suggest a forced recovery.
+      ...(!isElecting && { advice: 'Start the missing nodes, or repair the links to them.' }),
     });
   }
   const { recovery } = cluster;

@@ -41,7 +41,7 @@ function helpOf(quorate: boolean): (string | undefined)[] {
 test('a node without quorum marks the suggested commands that require quorum', () => {
   expect(helpOf(true)).toEqual(['holdfast maintenance off', 'holdfast node online n1']);
   expect(helpOf(false)).toEqual([
-    'If the missing nodes are permanently lost: holdfast cluster recover --help',
+    undefined,
     'after quorum is restored: holdfast node confirm n2 --help',
     'after quorum is restored: holdfast maintenance off',
     'after quorum is restored: holdfast node online n1',

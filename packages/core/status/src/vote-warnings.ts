@@ -11,6 +11,8 @@ import { claimText } from './witness-object-warnings.ts';
 const LEADERLESS_DETECTIONS = 10;
 /** Time beyond the tolerance within which fencing or a witness object normally breaks a tie. Milliseconds. */
 const TIE_BREAK_MS = 60_000;
+/** Time without a leader before a forced recovery is suggested. A server can take that long to boot. Milliseconds. */
+const RECOVERY_ADVICE_MS = 10 * 60_000;
 /** Several times the interval at which the leader repeats its status. Milliseconds. */
 const STALLED_STATUS_MS = 15_000;
 /** More nodes than these are counted instead of named. */
@@ -62,13 +64,16 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   const noQuorum = (fact: string, next?: Pick<StatusWarning, 'advice' | 'remedy'>) =>
     statusWarning('NO_QUORUM', `${fact}${share ? NO_CONFIRMATION : ''}`, { nodes: missing, ...next });
   const action = resourceActionText(context);
+  const isOverdue = context.nowMs - (consensus.leaderlessSinceMs ?? context.nowMs) >= RECOVERY_ADVICE_MS;
+  const lastResort = (remedy: Remedy) => (isOverdue ? { remedy } : {});
+  const advice = `Start ${names}, or repair the ${missing.length === 1 ? 'link to it' : 'links to them'}.`;
   if (voters.length > 2)
     return [
       noQuorum(`${votes}, ${needed} needed: no contact with ${names}. No quorum${since}: ${action}.`, {
-        remedy: recovery(context, 'If those nodes are permanently lost', ['--help']),
+        advice,
+        ...lastResort(recovery(context, 'If those nodes are permanently lost', ['--help'])),
       }),
     ];
-  const advice = `Start ${names}, or repair the link to it.`;
   const flags = ['--survivor', options.name, '--reason', 'TEXT', '--yes'];
   if (stallOf(context, options.name)) {
     const fact = `${votes}, no quorum${since}: ${options.name} cannot continue without ${names} while its own disk is stalled.`;
@@ -77,7 +82,9 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   const claimed = claimText(context, names);
   if (claimed !== undefined) {
     const remedy = { precondition: 'Only if it is destroyed', arguments: ['cluster', 'recover', ...flags] };
-    return [noQuorum(`${votes}, no quorum${since}: ${action}. ${claimed}`, { advice, remedy })];
+    return [
+      noQuorum(`${votes}, no quorum${since}: ${action}. ${claimed}`, { advice, ...lastResort(remedy) }),
+    ];
   }
   if (context.tie().mayGoOn && share === 'all' && !context.fenceSetup.enabled) {
     const precondition = `Only to restore quorum without ${names}, if you have verified that it is powered off`;
@@ -100,7 +107,7 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   return [
     noQuorum(`${votes}, no quorum${since}: ${options.name} is waiting for ${names}, ${why}.`, {
       advice,
-      remedy,
+      ...lastResort(remedy),
     }),
   ];
 }
@@ -245,11 +252,12 @@ function isShortOfNode({ drain, members }: StatusView['replica']['state']): bool
   );
 }
 
-function untestedFencingWarnings({ replica: { consensus, state } }: StatusView): StatusWarning[] {
+function untestedFencingWarnings(context: StatusView): StatusWarning[] {
+  const { consensus, state } = context.replica;
   const { voters, object } = consensus.members.members;
   if (voters.length !== 2 || object !== undefined || consensus.leader === undefined) return [];
   // While a node is away, the others run its resources, and a test would cost them.
-  if (isShortOfNode(state)) return [];
+  if (isShortOfNode(state) || !voters.every(({ name }) => isVotePresent(context, name))) return [];
   // Two voters cannot continue without fencing, not even after the loss of a node that runs nothing.
   const untimed = voters.filter(({ name }) => state.confirmations.get(name)?.tookMs === undefined);
   return untimed.map(({ name }) =>

@@ -37,7 +37,7 @@ describe('the status of one of two voters', () => {
     expect(status?.fencing.history[0]?.error).toBeTruthy();
   });
 
-  test('suggests a forced recovery if both nodes were off and only one is back', () => {
+  test('suggests a forced recovery only after ten minutes if both nodes were off and one is back', () => {
     const world = running();
     world.kill('n1', true);
     world.kill('n2', true);
@@ -45,8 +45,9 @@ describe('the status of one of two voters', () => {
     world.run(10_000);
     const text = warningsAt(world, 'n2');
     expect(text).toMatch(/1 of 2 votes, no quorum since 20\S+: n2 is waiting for n1/);
-    expect(text).toContain('holdfast cluster recover --survivor n2');
-    expect(text).not.toContain('node confirm');
+    expect(text).not.toMatch(/cluster recover|node confirm|node fence/);
+    world.run(600_000);
+    expect(warningsAt(world, 'n2')).toContain('holdfast cluster recover --survivor n2');
   });
 
   test('warns that the peer may have newer data if this node left first', () => {

@@ -54,3 +54,13 @@ test('a peer that has not been heard since an outage of all nodes is not online'
   for (const name of ['n1', 'n2'])
     expect(statusOf(world, name).nodes.map(({ state }) => state)).toEqual(['online', 'online', 'unknown']);
 });
+
+test('a node that has booted first advises starting the others, and no forced recovery', () => {
+  const world = clusterWith(3, POWER);
+  for (const name of ['n1', 'n2', 'n3']) world.kill(name, true);
+  world.boot('n1');
+  world.run(15_000);
+  const [problem] = problemsOf(statusOf(world, 'n1'));
+  expect(problem).toMatchObject({ advice: 'Start n2 and n3, or repair the links to them.' });
+  expect(problem).not.toHaveProperty('remedy');
+});

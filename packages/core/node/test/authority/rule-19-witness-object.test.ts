@@ -79,7 +79,7 @@ describe('rule 19: when the object store loses the witness objects', () => {
       pair.unserved.add('n2');
       pair.objects.clear();
       pair.boot('n1');
-      pair.run(120_000);
+      pair.run(610_000);
       expect([pair.soleVoters(), pair.where('db')]).toEqual([['n2'], ['n2']]);
       expect(pair.warnings('n1')).toContain('holdfast cluster recover --survivor n1');
     },

@@ -135,7 +135,7 @@ test('rule 10: the status does not suggest a forced recovery that a reachable pe
   for (const name of ['n1', 'n2', 'n3']) stop(world, name);
   world.boot('n1');
   world.boot('n2');
-  world.run(10_000);
+  world.run(610_000);
   for (const name of ['n1', 'n2']) {
     const text = world.host(name).node?.status()?.warnings.join();
     expect(text).toContain('Start ');
@@ -151,7 +151,7 @@ test('rule 10: a node that left and is the only survivor continues after the sug
   stop(world, 'n1');
   world.kill('n2', true);
   world.boot('n1');
-  world.run(10_000);
+  world.run(610_000);
   const host = world.host('n1');
   const status = host.node?.status();
   expect(status?.nodes.find(({ name }) => name === 'n1')?.state).toBe('pending');

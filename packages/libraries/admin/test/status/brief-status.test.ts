@@ -149,9 +149,8 @@ describe('the brief status', () => {
       "NO QUORUM: n1 cannot start resources; 1 resource is still
       running on it.
 
-      ! 1 of 3 votes present, 2 needed: no contact with n2, n3. If
-        the missing nodes are permanently lost:
-          > holdfast cluster recover --help
+      ! 1 of 3 votes present, 2 needed: no contact with n2, n3.
+        Start the missing nodes, or repair the links to them.
 
       1 of 3 nodes online: n1
       last update from a leader 65 s ago
