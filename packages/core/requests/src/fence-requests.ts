@@ -1,7 +1,8 @@
-import { refusal } from '@holdfast/cluster-state';
+import { isReachable, refusal } from '@holdfast/cluster-state';
 import type { Leadership, NodeContext, Respond } from '@holdfast/node';
 import { authorshipOf, recordRequest } from '@holdfast/node';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import { fencingFailure } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { commitResponse } from './commit-response.ts';
 
@@ -38,7 +39,7 @@ export function fenceOnRequest(
       `the requested fencing of ${node} ${confirmed ? 'succeeded' : 'failed'}`,
     );
     if (confirmed) respond({ ok: true, value: { node, action } });
-    else respond(refusal('FENCING_FAILED', { node, problem: reason }));
+    else respond(refusal('FENCING_FAILED', fencingFailure(node, reason, isReachable(context, node))));
   });
 }
 

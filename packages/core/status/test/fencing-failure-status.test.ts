@@ -1,6 +1,7 @@
 import { problemsOf, sentenceOf } from '@holdfast/client';
 import type { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { clusterWith, configure, POWER, serviceOn } from '@holdfast/in-memory-cluster';
+import { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';
 
 function problems(world: InMemoryWorld): string {
@@ -37,4 +38,22 @@ test.each([
   expect(problems(world)).toContain('n1, n2, n3 could not be unfenced: no such disk');
   repair(world);
   expect(world.run(60_000, () => !problems(world).includes('unfenced'))).toBe(true);
+});
+
+test.each([
+  ['online', false],
+  ['lost', true],
+])('a failed fencing of a node that is %s suggests a confirmation: %s', (_, isLost) => {
+  const world = clusterWith(3, POWER);
+  const leader = world.leader()?.name ?? '';
+  const node = leader === 'n3' ? 'n2' : 'n3';
+  world.fenceWorks = false;
+  if (isLost) world.kill(node, true);
+  world.run(10_000);
+  const request = world.request(leader, { kind: 'fence', node, action: 'reboot', origin: 'test' });
+  world.run(120_000, () => world.answers.has(request));
+  const answer = world.answers.get(request);
+  if (answer?.ok !== false) throw new Error('the fencing has not failed');
+  const { action } = new HoldfastError('FENCING_FAILED', answer.error.details);
+  expect(action.includes('node confirm')).toBe(isLost);
 });

@@ -26,6 +26,7 @@ export { type ErrorCode, HoldfastError } from '@holdfast/model';
 export type * from '@holdfast/protocol';
 export {
   DRILL_KINDS,
+  fencingFailure,
   IMAGE_PULL_TIMEOUT_MS,
   IMAGE_RUNTIMES,
   lacksMajority,

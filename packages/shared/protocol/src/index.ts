@@ -18,6 +18,7 @@ export type * from './dlm.ts';
 export * from './drain.ts';
 export * from './drills.ts';
 export * from './feature-level.ts';
+export { fencingFailure } from './fencing-failure.ts';
 export * from './framing.ts';
 export * from './history.ts';
 export * from './incident.ts';

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { ControlClient, StatusReport } from '@holdfast/client';
+import { type ControlClient, fencingFailure, type StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
 /** Timeout of the fencing request, longer than the daemon's own. If it expires, the status gives the outcome. */
@@ -148,15 +148,16 @@ class FencingTracker {
     const isRetried = nodes.some(({ name, state }) => name === node && state === 'unclean');
     const isOver = nowMs - this.#busyMs >= NEW_LEADER_MS;
     if (result?.state === 'failed' && (isOver || !isRetried))
-      throw failure(node, result.error ?? 'reason unknown');
+      throw this.#failure(result.error ?? 'reason unknown');
     if (!isOver) return undefined;
     const cause = leader === this.#before.leader ? '' : `the leader ${this.#before.leader} was lost; `;
-    throw failure(node, `${cause}no fence device confirmed the fencing, and no attempt is in progress`);
+    throw this.#failure(`${cause}no fence device confirmed the fencing, and no attempt is in progress`);
   }
-}
 
-function failure(node: string, problem: string): HoldfastError {
-  return new HoldfastError('FENCING_FAILED', { node, problem });
+  #failure(problem: string): HoldfastError {
+    const isOnline = this.#last?.nodes.some(({ name, state }) => name === this.#node && state === 'online');
+    return new HoldfastError('FENCING_FAILED', fencingFailure(this.#node, problem, isOnline === true));
+  }
 }
 
 function keyOf({ target, atMs, state }: StatusReport['fencing']['history'][number]): string {
