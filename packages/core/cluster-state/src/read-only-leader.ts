@@ -22,6 +22,7 @@ export interface ReadOnlyLeader {
   readonly hosts: {
     readonly health: { readonly version: number; unreached(): UnreachedDevice[] };
     canRun(step: FenceStep, target: string, name: string): boolean;
+    reaches(device: string, name: string): boolean | undefined;
   };
   readonly admissions: { readonly flapping: { isFlapping(name: string): boolean } };
   readonly arrivals: {

@@ -1,4 +1,4 @@
-import { isHarmful, type ResourceReport, type StatusReport } from '@holdfast/protocol';
+import { isHarmful, type LossForecast, type ResourceReport, type StatusReport } from '@holdfast/protocol';
 import { assess, isUnheard } from './assess.ts';
 import { listed } from './listed.ts';
 import { lossSentence } from './loss-sentence.ts';
@@ -55,7 +55,7 @@ export function headlineOf(status: StatusReport): string {
   const { wanted, well } = countServices(status);
   const isAllLost = wanted > 0 && assess(status).wanted.every(({ service }) => service !== 'up');
   if (!quorate || isUnheard(status) || forecast === undefined || isAllLost) return summary;
-  return `${summary} ${lossSentence(forecast, well === wanted)}${uncheckedSentence(status)}`;
+  return `${summary} ${lossSentence(forecast, well === wanted)}${uncheckedSentence(status)}${uncheckedFencingSentence(forecast)}`;
 }
 
 /** Qualifies the promise of a failover. */
@@ -63,6 +63,11 @@ function uncheckedSentence({ readiness = [], forecast = [] }: StatusReport): str
   const ids = readiness.flatMap(({ resource, state }) => (state === 'unchecked' ? resource : []));
   if (ids.length === 0 || forecast.every(isHarmful)) return '';
   return ` Not checked on the other nodes: ${listed([...new Set(ids)])}.`;
+}
+
+function uncheckedFencingSentence(forecast: readonly LossForecast[]): string {
+  const names = forecast.flatMap((each) => (each.isFencingUnchecked && !isHarmful(each) ? each.member : []));
+  return names.length === 0 ? '' : ` Not checked yet: whether ${listed(names)} can be fenced.`;
 }
 
 /** Names the services whose last known nodes are all unreachable, and which may therefore be down. */

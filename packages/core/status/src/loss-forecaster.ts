@@ -144,7 +144,7 @@ export class LossForecaster {
     const marked = (each: LostService): LostService =>
       loss.availability && isAvailable(each) ? { ...each, prefersAvailability: true } : each;
     const forecast = { ...loss, stops: all.map(marked) };
-    round.losses.push(forecast);
+    round.losses.push(this.#qualified(forecast, round.members));
     if (all.length === 0 && round.spares.has(loss.member)) round.harmless.set(loss.proof, forecast);
     this.#skipSpares(round);
   }
@@ -156,7 +156,7 @@ export class LossForecaster {
     for (const member of members.slice(losses.length)) {
       const same = spares.has(member) && harmless.get(this.#hasConfirmation(now, member, inContact));
       if (!same) return;
-      losses.push({ ...same, member });
+      losses.push(this.#qualified({ ...same, member }, members));
     }
   }
 
@@ -229,6 +229,19 @@ export class LossForecaster {
       const steps = levelSteps(level, 'reboot');
       return steps.length > 0 && steps.every((step) => this.#anyCanRun(step, member, by));
     });
+  }
+
+  /** Marks a loss if each usable level of its node has a device that none of the others has checked yet. */
+  #qualified(loss: LossForecast, names: readonly string[]): LossForecast {
+    const { member, proof, availability } = loss;
+    if (!proof || availability === 'all') return loss;
+    const { hosts } = this.#sources;
+    const isChecked = (step: FenceStep) =>
+      names.some((name) => hosts.reaches(step.device.id, name) && hosts.canRun(step, member, name));
+    const levels = this.#usableLevels(member, new Set(names));
+    const isKnown =
+      levels.length === 0 || levels.some((level) => levelSteps(level, 'reboot').every(isChecked));
+    return isKnown ? loss : { ...loss, isFencingUnchecked: true };
   }
 
   #anyCanRun(step: FenceStep, target: string, names: ReadonlySet<string>): boolean {

@@ -1,5 +1,12 @@
 import { headlineOf, problemsOf } from '@holdfast/health';
-import { clusterWith, type InMemoryWorld, POWER, serviceOn } from '@holdfast/in-memory-cluster';
+import {
+  clusterWith,
+  configure,
+  forecastLoss,
+  type InMemoryWorld,
+  POWER,
+  serviceOn,
+} from '@holdfast/in-memory-cluster';
 import type { StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 
@@ -63,4 +70,15 @@ test('a node that has booted first advises starting the others, and no forced re
   const [problem] = problemsOf(statusOf(world, 'n1'));
   expect(problem).toMatchObject({ advice: 'Start n2 and n3, or repair the links to them.' });
   expect(problem).not.toHaveProperty('remedy');
+});
+
+test('the promise of a failover is qualified until another node has checked the fence device', () => {
+  const world = clusterWith(3);
+  world.forecaster = forecastLoss;
+  world.deviceCheckMs = 4000;
+  configure(world, POWER, 'location power-home power 100: n1', serviceOn('db', 'n1'));
+  const headline = () => headlineOf(statusOf(world));
+  expect(world.run(20_000, () => /is running.*can survive/.test(headline()))).toBe(true);
+  expect(headline()).toContain('Not checked yet: whether n1 can be fenced.');
+  expect(world.run(30_000, () => headline().endsWith('any 1 of 3 nodes.'))).toBe(true);
 });

@@ -138,6 +138,8 @@ export interface LossForecast {
   // The published name for "a fencing confirmation can be obtained".
   /** Whether the node could be fenced. If not, its exclusive resources would stay blocked. */
   readonly proof: boolean;
+  /** Set if `proof` relies on a fence device that no other node is known to reach yet. */
+  readonly isFencingUnchecked?: true;
   /** How many services have `guarantee=availability`, and need neither quorum nor fencing; absent if none. */
   readonly availability?: 'some' | 'all';
   /** The running resources that would stay down. */

@@ -6,7 +6,7 @@ import { pause, scaled } from '../../../harness/timing.ts';
 
 const IS_REWRITING = process.env.HOLDFAST_REWRITE === '1';
 /** How long a command that only reads is repeated until it prints what the page shows. Milliseconds. */
-const SETTLE_MS = IS_REWRITING ? 3000 : scaled(15_000);
+const SETTLE_MS = IS_REWRITING ? 3000 : scaled(45_000);
 const READS_ONLY =
   /^(holdfast (status(?! --wait)|history|node list|resource why|cluster check$)|systemctl is-)/;
 /** These report a finding with their exit code. Any other command must succeed, unless the page shows its error. */

@@ -25,9 +25,13 @@ export class FenceHosts {
   /** Returns true if a node is not the target, can run the step, and has not seen its device fail. */
   canRun(step: FenceStep, target: string, name: string): boolean {
     if (name === target || this.of(step, target, [name]).length === 0) return false;
-    const { id } = step.device;
-    const tried = this.monitors(id, name) ? undefined : this.health.reaches(id, name);
-    return (tried ?? hasReached(this.#historyOf(id, name))) !== false;
+    return this.reaches(step.device.id, name) !== false;
+  }
+
+  /** Returns whether a node reached a device when it last tried; undefined if it has not tried. */
+  reaches(device: string, name: string): boolean | undefined {
+    const tried = this.monitors(device, name) ? undefined : this.health.reaches(device, name);
+    return tried ?? hasReached(this.#historyOf(device, name));
   }
 
   /** Returns true if a recurring monitor of the device is active on the node. */
