@@ -22,6 +22,6 @@ export {
   warningProblem,
 } from './problem.ts';
 export * from './resource-health.ts';
-export { resourceProblems } from './resource-problems.ts';
+export { afterFailedStarts, resourceProblems } from './resource-problems.ts';
 export { RUNBOOKS, runbookOf } from './runbooks.ts';
 export { ticketStateText } from './ticket-text.ts';

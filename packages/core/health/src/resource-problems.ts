@@ -98,7 +98,10 @@ function predicateOf(
     found.length === 0 ? '' : ` on ${listed([...new Set(found.map(({ node }) => node))])}`;
   const bad = on(report.copies?.filter(({ failed, blocked }) => failed || blocked) ?? []);
   const pending = PENDING_ROLES[state];
-  if (pending) return being(`${state}${on(instances.filter(({ role }) => role === pending))}`);
+  if (pending) {
+    const attempt = state === 'starting' ? afterFailedStarts(report, failures) : '';
+    return being(`${state}${on(instances.filter(({ role }) => role === pending))}${attempt}`);
+  }
   if (report.exitedOn && !report.failed && (state === 'unknown' || state === 'degraded'))
     return { text: 'has exited', manyText: 'have exited' };
   switch (state) {
@@ -128,6 +131,16 @@ function predicateOf(
     default:
       return undefined;
   }
+}
+
+/** A start that times out on one node after another must not look like an ordinary start. */
+export function afterFailedStarts({ sinceMs }: ResourceReport, failures: readonly FailureReport[]): string {
+  // Failure times have a resolution of one second.
+  const failed = failures.filter(
+    ({ operation, atMs }) => operation === 'start' && sinceMs !== undefined && atMs >= sinceMs - 1000,
+  );
+  const nodes = [...new Set(failed.map(({ node }) => node))].sort();
+  return nodes.length === 0 ? '' : ` after a failed start on ${listed(nodes)}`;
 }
 
 /** Describes a bundle that runs fewer replicas than configured. The others still serve, so this is not an outage. */

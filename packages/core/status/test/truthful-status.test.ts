@@ -82,3 +82,15 @@ test('the promise of a failover is qualified until another node has checked the 
   expect(headline()).toContain('Not checked yet: whether n1 can be fenced.');
   expect(world.run(30_000, () => headline().endsWith('any 1 of 3 nodes.'))).toBe(true);
 });
+
+test('a start that follows a failed one does not look like an ordinary start', () => {
+  const world = clusterWith(3, POWER);
+  for (const name of ['n1', 'n2', 'n3']) {
+    world.slow.set(`${name} start db`, 5000);
+    world.faults.set(`${name} start db`, 1);
+  }
+  configure(world, serviceOn('db', 'n1'));
+  const text = () => problemsOf(statusOf(world))[0]?.text ?? '';
+  expect(world.run(20_000, () => /^is starting on n[23]/.test(text()))).toBe(true);
+  expect(text()).toContain('after a failed start on n1');
+});

@@ -1,5 +1,6 @@
 import type { ResourceReport, StatusReport } from '@holdfast/client';
 import {
+  afterFailedStarts,
   assessResource,
   drillNodeOf,
   instancesOf,
@@ -8,7 +9,7 @@ import {
   problemsOf,
   sentenceOf,
 } from '@holdfast/health';
-import { HoldfastError, resolveNodeName } from '@holdfast/model';
+import { HoldfastError, resolveNodeName, resourceIdOf } from '@holdfast/model';
 
 export { drillNodeOf, instancesOf };
 
@@ -104,7 +105,10 @@ function explainReported(status: StatusReport | undefined, id: string): string {
   if (report.exitedOn && !report.failed) return `${report.id} is not known to be running${why}`;
   const role = mayRunUnseen(report) ? 'Unknown' : report.role;
   const state = report.failed ? `FAILED (${report.role})` : role;
-  return `${report.id} is ${state}${report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : ''}${why}`;
+  const where = report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : '';
+  const failures = status?.failures.filter(({ resource }) => resourceIdOf(resource) === report.id) ?? [];
+  const attempt = state === 'Starting' ? afterFailedStarts(report, failures) : '';
+  return `${report.id} is ${state}${where}${attempt}${why}`;
 }
 
 /** Rejects an unknown node name, unless a CIB file lists no nodes at all. @throws HoldfastError NO_SUCH_OBJECT */
