@@ -38,7 +38,7 @@ export function countServices(status: StatusReport): ServiceCount {
     well: wanted.filter((each) => !hasProblem(each)).length,
     unwatched: wanted.filter(({ report }) => report.maintenance).length,
     disabled: services.length - wanted.length,
-    copies: services.reduce((sum, { nodes }) => sum + nodes.length, 0),
+    copies: services.reduce((sum, { nodes, exitedOn = [] }) => sum + nodes.length - exitedOn.length, 0),
   };
 }
 

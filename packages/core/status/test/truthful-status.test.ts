@@ -1,4 +1,4 @@
-import { headlineOf, problemsOf } from '@holdfast/health';
+import { countServices, headlineOf, problemsOf } from '@holdfast/health';
 import {
   clusterWith,
   configure,
@@ -93,4 +93,10 @@ test('a start that follows a failed one does not look like an ordinary start', (
   const text = () => problemsOf(statusOf(world))[0]?.text ?? '';
   expect(world.run(20_000, () => /^is starting on n[23]/.test(text()))).toBe(true);
   expect(text()).toContain('after a failed start on n1');
+});
+
+test('an instance that has exited in maintenance is not counted as running', () => {
+  const status = statusOf(clusterWith(1, serviceOn('db', 'n1')));
+  const resources = status.resources.map((each) => ({ ...each, maintenance: true, exitedOn: ['n1'] }));
+  expect([status, { ...status, resources }].map((each) => countServices(each).copies)).toEqual([1, 0]);
 });
