@@ -8,6 +8,6 @@ import type { ResourceStateCache } from './resource-state-cache.ts';
 export interface LeaderView extends ReadOnlyLeader {
   readonly planner: PlannerView;
   readonly reading: ResourceStateCache;
-  readonly losses: Pick<LossForecaster, 'latest'>;
+  readonly losses: Pick<LossForecaster, 'latest' | 'isAnyUnfenceable'>;
   readonly degradedSince: DegradedTracker;
 }

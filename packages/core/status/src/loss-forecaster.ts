@@ -83,6 +83,17 @@ export class LossForecaster {
       : undefined;
   }
 
+  /** Returns whether a node cannot be fenced although all are present, as with a broken device or only a fabric. */
+  isAnyUnfenceable(): boolean {
+    const { members } = this.#context.replica.state;
+    const inContact = new Set(this.#inContact());
+    if (inContact.size < members.size) return false;
+    const now = this.#quorumScenario();
+    return [...members.values()].some(
+      ({ name, witness }) => !witness && !this.#hasConfirmation(now, name, inContact),
+    );
+  }
+
   advance(): void {
     const { nowMs } = this.#context;
     const present = this.#fingerprint();

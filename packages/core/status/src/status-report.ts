@@ -75,13 +75,18 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
 }
 
 /** Returns the part of the status that needs neither the policy engine nor anything that agents have reported. */
-function outline(context: StatusView, nodeStates: ReadonlyMap<string, NodeModes>): StatusReport {
+function outline(
+  context: StatusView,
+  nodeStates: ReadonlyMap<string, NodeModes>,
+  losses?: LeaderView['losses'],
+): StatusReport {
   const { options, replica } = context;
   const { consensus, state } = replica;
   const { voters, object } = consensus.members.members;
   const isHere = (name: string) => isVotePresent(context, name);
   const waits = context.waits.reports();
-  const failover = longestFailover(context);
+  const longest = longestFailover(context);
+  const failover = longest && !losses?.isAnyUnfenceable() ? longest : undefined;
   return {
     cluster: {
       name: options.clusterName,
@@ -140,7 +145,7 @@ export function unknownResources({ replica }: StatusView): ResourceReport[] {
 
 function fullReport(context: StatusView, leadership: LeaderView | undefined): StatusReport {
   const { replica, boundaries } = context;
-  const base = outline(context, leadership?.reading.latest().nodes ?? new Map());
+  const base = outline(context, leadership?.reading.latest().nodes ?? new Map(), leadership?.losses);
   const paths = leadership ? pathWarnings(context) : [];
   // The forecast assumes a policy engine that works, and survivors that reach each other.
   const forecast =

@@ -100,3 +100,11 @@ test('an instance that has exited in maintenance is not counted as running', () 
   const resources = status.resources.map((each) => ({ ...each, maintenance: true, exitedOn: ['n1'] }));
   expect([status, { ...status, resources }].map((each) => countServices(each).copies)).toEqual([1, 0]);
 });
+
+test('no longest failover is stated while only a node itself reaches its fence device', () => {
+  const world = clusterWith(3);
+  world.fenceReach = new Set(['n1']);
+  configure(world, POWER, 'location power-home power 100: n1');
+  expect(world.run(60_000, () => statusOf(world).fencing.unreached?.length === 2)).toBe(true);
+  expect(statusOf(world).timing).not.toHaveProperty('longestFailover');
+});
