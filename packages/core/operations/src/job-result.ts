@@ -1,4 +1,10 @@
-import { isOwnDatabaseAgent, OCF, OP_STATUS, PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/model';
+import {
+  isOwnDatabaseAgent,
+  OCF,
+  OP_STATUS,
+  PROMOTION_DEFERRED_EXIT_CODE,
+  stateOfExitCode,
+} from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 
@@ -52,8 +58,14 @@ export function awaitsFirstResult(job: Job, recurring: Recurring): boolean {
 }
 
 /** Returns true if the result of a recurring operation differs from the last reported one. */
-export function hasResultChanged({ reported }: Recurring, { rcCode, opStatus }: AgentResult): boolean {
-  return reported?.rcCode !== rcCode || reported.opStatus !== opStatus;
+export function hasResultChanged({ reported }: Pick<Recurring, 'reported'>, result: AgentResult): boolean {
+  const { rcCode, opStatus, exitReason } = result;
+  if (reported?.rcCode !== rcCode || reported.opStatus !== opStatus) return true;
+  // The status shows why an instance is degraded. A figure that drifts must not cause a report at every monitor.
+  const wording = (reason?: string) => reason?.replace(/\d+/g, '') ?? '';
+  return (
+    stateOfExitCode(rcCode)?.condition === 'degraded' && wording(reported.exitReason) !== wording(exitReason)
+  );
 }
 
 /** Turns a recurring monitor's "not running", which would release the instance, into a failure that needs a stop. */

@@ -485,7 +485,11 @@ export class OperationExecutor {
       this.changes.unsolicited = true;
     }
     if (recurring && job.intervalMs > 0)
-      recurring.reported = { rcCode: result.rcCode, opStatus: result.opStatus };
+      recurring.reported = {
+        rcCode: result.rcCode,
+        opStatus: result.opStatus,
+        exitReason: result.exitReason,
+      };
   }
 
   /** Records a failed stop, and the start that ends a failure, so that a leader does not recover the instance again. */

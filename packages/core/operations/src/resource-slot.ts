@@ -45,7 +45,9 @@ export interface Recurring {
   /** When its `start-delay` ends. Undefined until the command has its result. */
   firstAtMs?: number;
   /** Last reported result; undefined before the first. */
-  reported: { readonly rcCode: number; readonly opStatus: number } | undefined;
+  reported:
+    | { readonly rcCode: number; readonly opStatus: number; readonly exitReason?: string | undefined }
+    | undefined;
   timeouts: number;
 }
 
