@@ -46,7 +46,7 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   const [present, needed] = [countVoters(voters, isHere), majoritySize(voters)];
   const votes = `${present} of ${voters.length} votes`;
   if (isStoppingAll(context)) return [];
-  if (missing.length === 0) return leaderlessWarnings(context, votes);
+  if (missing.length === 0) return [...leaderlessWarnings(context, votes), ...soleVoterWarnings(context)];
   const names = missing.join(' and ');
   if (present >= needed) {
     if (consensus.leader === undefined) return leaderlessWarnings(context, votes);
@@ -109,6 +109,19 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
       advice,
       ...lastResort(remedy),
     }),
+  ];
+}
+
+/** Warns if several nodes depend on a single vote. A pair has one voter for a moment whenever a node joins. */
+function soleVoterWarnings({ replica: { consensus, state } }: StatusView): StatusWarning[] {
+  const [voter, second] = consensus.members.members.voters;
+  const admitted = [...state.members.values()].filter(
+    ({ status, probed }) => status === 'admitted' && probed,
+  );
+  if (!voter || second || admitted.length < 3) return [];
+  const fact = `${voter.name} is the only voter of ${admitted.length} nodes: its failure loses quorum.`;
+  return [
+    statusWarning('QUORUM_AT_RISK', fact, { advice: 'Give two more nodes a vote with holdfast node vote.' }),
   ];
 }
 

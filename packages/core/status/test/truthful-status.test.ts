@@ -4,6 +4,7 @@ import {
   configure,
   forecastLoss,
   type InMemoryWorld,
+  joinNonVoter,
   POWER,
   serviceOn,
 } from '@holdfast/in-memory-cluster';
@@ -107,4 +108,11 @@ test('no longest failover is stated while only a node itself reaches its fence d
   configure(world, POWER, 'location power-home power 100: n1');
   expect(world.run(60_000, () => statusOf(world).fencing.unreached?.length === 2)).toBe(true);
   expect(statusOf(world).timing).not.toHaveProperty('longestFailover');
+});
+
+test('three nodes with one voter are not reported as sound', () => {
+  const world = clusterWith(1, POWER);
+  for (const name of ['n2', 'n3']) joinNonVoter(world, name, ['n1']);
+  world.run(5000);
+  expect(problemsOf(statusOf(world))).toMatchObject([{ code: 'QUORUM_AT_RISK', level: 'warning' }]);
 });
