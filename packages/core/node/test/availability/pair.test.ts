@@ -312,6 +312,13 @@ describe('the last node', () => {
     return cluster;
   }
 
+  test('is forecast to take over during its drain', () => {
+    const cluster = withFirstDrained(FLOATING);
+    cluster.run(5000);
+    const { forecast } = cluster.leader()?.node?.status() ?? {};
+    expect(forecast?.find(({ member }) => member === 'n2')?.stops).toEqual([]);
+  });
+
   test('serves during its drain with quorum too, but starts no exclusive resource', () => {
     const cluster = withFirstDrained(`${FLOATING}\nprimitive job ocf:heartbeat:Dummy`);
     cluster.stopDaemon('n2');
