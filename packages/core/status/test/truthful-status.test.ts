@@ -17,6 +17,14 @@ function statusOf(world: InMemoryWorld, name = world.leader()?.name ?? ''): Stat
   return status;
 }
 
+/** Reads the leader's status every half second. */
+function sampled(world: InMemoryWorld, times: number, read: (status: StatusReport) => string): string[] {
+  return Array.from({ length: times }, () => {
+    world.run(500);
+    return read(statusOf(world));
+  });
+}
+
 test('a blocked resource is unknown, and the status names the node on which it last ran', () => {
   const world = clusterWith(3, POWER, serviceOn('db', 'n3'));
   world.fenceWorks = false;
@@ -76,24 +84,26 @@ test('a node that has booted first advises starting the others, and no forced re
 test('the promise of a failover is qualified until another node has checked the fence device', () => {
   const world = clusterWith(3);
   world.forecaster = forecastLoss;
-  world.deviceCheckMs = 4000;
+  world.deviceCheckMs = 1500;
   configure(world, POWER, 'location power-home power 100: n1', serviceOn('db', 'n1'));
-  const headline = () => headlineOf(statusOf(world));
-  expect(world.run(20_000, () => /is running.*can survive/.test(headline()))).toBe(true);
-  expect(headline()).toContain('Not checked yet: whether n1 can be fenced.');
-  expect(world.run(30_000, () => headline().endsWith('any 1 of 3 nodes.'))).toBe(true);
+  const headlines = sampled(world, 40, headlineOf);
+  expect(headlines.find((each) => /is running.*can survive/.test(each))).toContain(
+    'Not checked yet: whether n1 can be fenced.',
+  );
+  expect(headlines.at(-1)).toMatch(/any 1 of 3 nodes\.$/);
 });
 
 test('a start that follows a failed one does not look like an ordinary start', () => {
   const world = clusterWith(3, POWER);
-  for (const name of ['n1', 'n2', 'n3']) {
-    world.slow.set(`${name} start db`, 5000);
-    world.faults.set(`${name} start db`, 1);
-  }
+  world.late.add('n1 start db');
+  for (const name of ['n2', 'n3']) world.slow.set(`${name} start db`, 5000);
   configure(world, serviceOn('db', 'n1'));
-  const text = () => problemsOf(statusOf(world))[0]?.text ?? '';
-  expect(world.run(20_000, () => /^is starting on n[23]/.test(text()))).toBe(true);
-  expect(text()).toContain('after a failed start on n1');
+  const texts = sampled(world, 40, (status) =>
+    problemsOf(status)
+      .map(({ text }) => text)
+      .join(),
+  );
+  expect([...new Set(texts)].join('; ')).toMatch(/is starting on n[23] after a failed start on n1/);
 });
 
 test('an instance that has exited in maintenance is not counted as running', () => {
