@@ -55,7 +55,8 @@ export function headlineOf(status: StatusReport): string {
   const { wanted, well } = countServices(status);
   const isAllLost = wanted > 0 && assess(status).wanted.every(({ service }) => service !== 'up');
   if (!quorate || isUnheard(status) || forecast === undefined || isAllLost) return summary;
-  return `${summary} ${lossSentence(forecast, well === wanted)}${uncheckedSentence(status)}${uncheckedFencingSentence(forecast)}`;
+  const caveats = `${uncheckedSentence(status)}${uncheckedFencingSentence(forecast)}`;
+  return `${summary} ${lossSentence(forecast, well === wanted)}${caveats}`;
 }
 
 /** Qualifies the promise of a failover. */
