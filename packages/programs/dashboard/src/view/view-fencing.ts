@@ -1,4 +1,5 @@
 import type { FenceReport, StatusReport } from '@holdfast/client';
+import { disabledFenceDevices } from '@holdfast/health';
 import type { ClusterView, FencingView, ProblemView } from './cluster-view.ts';
 import { lastFailedFencing } from './view-problems.ts';
 
@@ -30,10 +31,17 @@ export function lastFencings(reports: readonly FenceReport[]): FencingView['last
 }
 
 function summaryOf(
-  { fencing, quorate }: StatusReport,
+  { fencing, quorate, resources }: StatusReport,
   failures: readonly ProblemView[],
 ): [string, FencingView['level']] {
-  if (failures.some(({ level }) => level === 'critical'))
+  const [disabled] = fencing.configured ? [] : disabledFenceDevices({ resources });
+  const isCritical = failures.some(({ level }) => level === 'critical');
+  if (disabled !== undefined && !fencing.unsafe && !fencing.unneeded)
+    return [
+      `Disabled: no node is fenced until you run holdfast resource start ${disabled}.`,
+      isCritical ? 'critical' : 'warning',
+    ];
+  if (isCritical)
     return ['Fencing has failed: the resources of a lost node cannot be recovered.', 'critical'];
   if (failures.length > 0) return ['Fencing has problems: a lost node might not be fenced.', 'warning'];
   if (fencing.unsafe)

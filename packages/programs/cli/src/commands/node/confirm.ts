@@ -35,9 +35,18 @@ export class NodeConfirm extends PreviewableCommand {
       throw new HoldfastError('USAGE', {
         problem: '--powered-off is required: pass it only after you have seen that the host is powered off',
       });
-    const { leader } = await this.client(flags).status();
+    const status = await this.client(flags).status();
+    const isLost = status.nodes.some(({ name, state }) => name === args.node && state === 'unclean');
+    // A preview would find no effect, because it compares with a plan in which the fencing succeeds.
+    if (flags['dry-run'] && isLost) {
+      const blocked = status.resources
+        .filter(({ mayRunOn }) => mayRunOn?.includes(args.node))
+        .map(({ id }) => id);
+      const effect = blocked.length > 0 ? `, and ${blocked.join(', ')} could start on other nodes` : '';
+      return this.printLines('dry run: nothing was changed', `${args.node} would count as fenced${effect}`);
+    }
     // Skip the preview without a leader. The survivor of a two-node cluster has none until this confirmation.
-    const isPlanned = leader !== null || flags['dry-run'];
+    const isPlanned = status.leader !== null || flags['dry-run'];
     if (isPlanned && !(await this.previewOrConfirm(flags, (now) => withoutNode(now, args.node))))
       return undefined;
     const operator = userInfo().username;
