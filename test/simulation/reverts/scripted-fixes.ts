@@ -16,6 +16,11 @@ const OWNERSHIP = 'core/node/src/leader/ownership/ownership-tracker.ts';
 const LOCAL_MEMBER = 'core/node/src/member/local-member.ts';
 
 export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
+  'refused-advice': {
+    patches: [expression('core/status/src/vote-warnings.ts', 'running.length < 2', 'true')],
+    file: 'core/node/test/authority/two-nodes-leave.test.ts',
+    test: 'the status does not suggest a forced recovery that a reachable peer would prevent',
+  },
   'maintenance-tie': {
     patches: [expression('core/node/src/authority/autonomy.ts', '!this.isFencingSuspended', 'true')],
     file: 'core/node/test/authority/rule-21-maintenance.test.ts',
