@@ -95,14 +95,17 @@ describe('a deleted virtual IP', () => {
     expect(world.where('vip')).toEqual([]);
   });
 
-  test('is not restored by a node without quorum', () => {
-    const world = new Shop(`${shop()}\nproperty no-quorum-policy=freeze`);
+  test.each([
+    ['freeze', ['n1']],
+    ['stop', []],
+  ])('is restored without quorum only by a node that keeps it: no-quorum-policy=%s', (policy, nodes) => {
+    const world = new Shop(`${shop()}\nproperty no-quorum-policy=${policy}`);
     world.fenceWorks = false;
     world.isolate('n1');
-    world.run(5000);
-    expect(world.where('vip')).toEqual(['n1']);
+    world.run(15_000);
+    expect(world.where('vip')).toEqual(nodes);
     world.deleteAddress();
-    expect(world.restores).toEqual([]);
+    expect([world.restores, world.where('vip')]).toEqual([nodes, nodes]);
   });
 
   test('is not restored by a probe', () => {

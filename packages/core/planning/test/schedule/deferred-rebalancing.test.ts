@@ -30,7 +30,11 @@ test('a healthy service is moved for load balancing only after the lost node is 
   world.run(30_000);
   expect(placement()).toEqual(['n1', 'n2', '', 'n1', 'n2', '']);
   expect(world.trail.filter((line) => line.includes(' stop '))).toEqual([]);
-  expect(reasonsOf(world)).toMatchObject({ a: null, c: expect.stringContaining('lost node'), d: null });
+  expect(reasonsOf(world)).toMatchObject({
+    a: null,
+    c: expect.stringContaining('n3, which is lost'),
+    d: null,
+  });
   world.fenceWorks = true;
   expect(world.run(60_000, () => placement().every((each) => each !== ''))).toBe(true);
   world.run(2000);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { validateConfiguration } from '../../src/index.ts';
 
 function findingsOf(condition: string) {
-  const text = `primitive web ocf:acme:web\nlocation l web rule 100: ${condition}`;
+  const text = `primitive web ocf:acme:web\nlocation l web rule inf: ${condition}`;
   const { errors, warnings } = validateConfiguration(readConfiguration(text));
   return { errors, warnings: warnings.flatMap(({ id, problem }) => (id === 'l' ? problem : [])) };
 }
