@@ -20,9 +20,7 @@ describe.skipIf(reason)('a pair without fencing', () => {
   beforeAll(async () => {
     // Without this, the switch would see the packets before they are cut into segments.
     cluster.equip = async (machine) =>
-      void (await machine.script(
-        'for nic in /sys/class/net/eth*; do ip link set "${nic##*/}" gso_max_segs 1; done',
-      ));
+      void (await machine.script('for nic in eth0 eth1; do ip link set $nic gso_max_segs 1; done'));
     await cluster.open(2, SHIPPED_TIMING);
     cluster.observer?.stop();
     await cluster.configure(
@@ -40,13 +38,16 @@ describe.skipIf(reason)('a pair without fencing', () => {
 
   test('commits a large change across a path with a small MTU, and names that path', async () => {
     const m1 = cluster.machine('m1');
+    // The join has closed a link already.
+    const closedLinks = () => cluster.logs(10_000).split('"link-down"').length;
+    const before = closedLinks();
     const end = await drop(cluster, 'ip length > 1300');
     await m1.holdfast(`node attribute m2 set filler ${randomBytes(2000).toString('hex')}`);
     const check = () => m1.holdfast('cluster check || true').then((text) => text.replace(/\s+/g, ' '));
     await expect
       .poll(check, { timeout: scaled(90_000), interval: 3000 })
       .toContain('large packets from m1 do not reach m2');
-    expect(cluster.logs(10_000)).not.toMatch(/"link-down","node":"m\d"/);
+    expect(closedLinks()).toBe(before);
     await end();
   });
 

@@ -29,6 +29,12 @@ test('lists the examples, except the one for development', async () => {
   expect(out).not.toContain('first-cluster');
 });
 
+test('pgbouncer has a database of its own only with the values that 0.12.0 asked for', async () => {
+  const values = ['poolers=app1', 'password=secret'];
+  expect((await write('pgbouncer', 'a1,a2', ...values, 'power=none')).out).toContain('primitive pooled-pg');
+  expect((await write('pgbouncer', 'a1,a2', ...values)).out).toMatch(/^(?!.*pooled-pg).*primitive poolers/s);
+});
+
 test('generates an example for the given nodes, with a placement forecast', async () => {
   const power = ['power=192.0.2.101,192.0.2.102', 'power_password=a "b" {unit} #c\\'];
   const { out, code } = await write('hot-standby', 'a1,a2', ...PAIR, ...power);

@@ -92,6 +92,12 @@ describe('the state of fencing', () => {
     expect(text).not.toContain('Configured');
   });
 
+  it('names a disabled device, and the command that enables it', () => {
+    const resources = [{ ...stopped, id: 'power', agent: 'stonith:fence_x', disabled: true }];
+    const { text } = view({ resources, fencing: { ...fencing, configured: false } }).fencing;
+    expect(text).toMatch(/^Disabled: .*holdfast resource start power/);
+  });
+
   it('is well again after a success, or an hour after a failure on an online node', () => {
     const history = [attempt, { ...attempt, state: 'done' as const, atMs: 6 }];
     expect(view({ fencing: { ...fencing, history } }).fencing.level).toBe('well');
