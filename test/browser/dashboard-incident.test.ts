@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';

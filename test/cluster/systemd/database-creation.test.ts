@@ -1,3 +1,4 @@
+// @module-tag soak
 // @module-tag exclusive
 
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
