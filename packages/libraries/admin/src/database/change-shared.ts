@@ -3,7 +3,7 @@ import { editConfiguration } from '../configuration/edit-configuration.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 import { parametersOf } from './read-databases.ts';
-import { problemsIn, runOnNodes } from './setup-steps.ts';
+import { nodesIn, problemsIn, runOnNodes } from './setup-steps.ts';
 
 /** A parameter of the agent from which it writes the configuration files of every node. */
 export type SharedParameter = 'settings' | 'hba' | 'replication_password';
@@ -31,7 +31,7 @@ export async function changeShared(
   const { client, id } = procedure;
   const problem = problemsIn(await runOnNodes(procedure, state.nodes, 'check', { [name]: value }));
   if (problem !== undefined) throw procedure.refusal(problem);
-  const hosts = parametersOf(state.information, id)('hosts')?.match(/[^\s=]+(?==)/g) ?? [];
+  const hosts = nodesIn(parametersOf(state.information, id)('hosts')) ?? [];
   for (const node of hosts.filter((each) => !state.nodes.includes(each)))
     procedure.log(`${id} is not running on ${node}, which checks and applies the change when it starts`);
   if (dryRun) return state;

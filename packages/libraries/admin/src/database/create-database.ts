@@ -12,7 +12,7 @@ import { nodesOf } from '../status/resource-state.ts';
 import { type CreationPlan, planCreation } from './creation-plan.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import { type DatabaseState, readCluster } from './database-state.ts';
-import { generatePassword, problemsIn, runOnNodes } from './setup-steps.ts';
+import { generatePassword, nodesIn, problemsIn, runOnNodes } from './setup-steps.ts';
 
 export interface CreationOptions {
   readonly address: string;
@@ -40,7 +40,7 @@ export async function createDatabase(
   const members = status.nodes.filter(({ witness }) => !witness).map(({ name }) => name);
   const parameter = (name: string, resource = id) =>
     resourceValues(information.configuration, 'params')(resource, name);
-  const configured = parameter('hosts')?.match(/[^\s=]+(?==)/g) ?? undefined;
+  const configured = nodesIn(parameter('hosts'));
   const nodes = options.nodes ?? configured ?? members;
   const unknown = nodes.find((each) => !members.includes(each));
   if (unknown !== undefined) throw procedure.refusal(`${unknown} is not a node that can run resources`);

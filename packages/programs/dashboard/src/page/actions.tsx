@@ -24,14 +24,14 @@ export interface ActionsProps {
 
 type Step =
   | { readonly kind: 'choosing' }
-  | { readonly kind: 'asking'; readonly deed: OperatorAction }
-  | { readonly kind: 'forecasting'; readonly deed: OperatorAction }
-  | { readonly kind: 'forecast'; readonly deed: OperatorAction; readonly result: ActionResult }
-  | { readonly kind: 'doing'; readonly deed: OperatorAction; readonly progress: readonly string[] }
-  | { readonly kind: 'done'; readonly deed: OperatorAction; readonly result: ActionResult }
+  | { readonly kind: 'asking'; readonly action: OperatorAction }
+  | { readonly kind: 'forecasting'; readonly action: OperatorAction }
+  | { readonly kind: 'forecast'; readonly action: OperatorAction; readonly result: ActionResult }
+  | { readonly kind: 'doing'; readonly action: OperatorAction; readonly progress: readonly string[] }
+  | { readonly kind: 'done'; readonly action: OperatorAction; readonly result: ActionResult }
   | {
       readonly kind: 'failed';
-      readonly deed: OperatorAction;
+      readonly action: OperatorAction;
       readonly problem: string;
       readonly progress: readonly string[];
     };
@@ -45,16 +45,14 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
     turn.current += 1;
     setStep(next);
   };
-  const submit = async (kind: 'forecast' | 'deed', action: OperatorAction) => {
+  const submit = async (kind: 'forecast' | 'action', action: OperatorAction) => {
     const isForecast = kind === 'forecast';
     let progress: readonly string[] = [];
     const onLine = (line: string) => {
       progress = [...progress, line];
-      setStep({ kind: 'doing', deed: action, progress });
+      setStep({ kind: 'doing', action, progress });
     };
-    abandonFor(
-      isForecast ? { kind: 'forecasting', deed: action } : { kind: 'doing', deed: action, progress },
-    );
+    abandonFor(isForecast ? { kind: 'forecasting', action } : { kind: 'doing', action, progress });
     const own = turn.current;
     try {
       const result =
@@ -62,27 +60,25 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
           ? await cluster.runProcedure(action, onLine)
           : await cluster.post<ActionResult>(kind, action);
       if (isForecast && own !== turn.current) return;
-      setStep({ kind: isForecast ? 'forecast' : 'done', deed: action, result });
+      setStep({ kind: isForecast ? 'forecast' : 'done', action, result });
     } catch (error) {
       if (isForecast && own !== turn.current) return;
       setStep({
         kind: 'failed',
-        deed: action,
+        action,
         progress,
         problem: error instanceof Error ? error.message : String(error),
       });
     }
   };
   const choose = (action: OperatorAction) =>
-    action.kind === 'confirm'
-      ? abandonFor({ kind: 'asking', deed: action })
-      : void submit('forecast', action);
+    action.kind === 'confirm' ? abandonFor({ kind: 'asking', action }) : void submit('forecast', action);
   useEffect(() => {
     if (subject.first) choose(subject.first);
   }, []);
   const isConfirming =
     (step.kind === 'asking' || step.kind === 'forecasting' || step.kind === 'forecast') &&
-    step.deed.kind === 'confirm';
+    step.action.kind === 'confirm';
   const mayConfirm = availableActions(subject, view, knowledge).some(({ kind }) => kind === 'confirm');
   // What the operator has seen says nothing about a later loss of the same node.
   useEffect(() => {
@@ -95,19 +91,19 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
         view={view}
         knowledge={knowledge}
         // Another preview would replace the progress, and be replaced by it in turn.
-        isLocked={step.kind === 'doing' && isProcedure(step.deed)}
-        chosen={'deed' in step ? step.deed : undefined}
+        isLocked={step.kind === 'doing' && isProcedure(step.action)}
+        chosen={'action' in step ? step.action : undefined}
         onChoose={choose}
       />
       {isConfirming && (
         <PowerOffForm
           name={subject.name}
-          onEdit={() => choose(step.deed)}
+          onEdit={() => choose(step.action)}
           onPreview={(action) => void submit('forecast', action)}
         />
       )}
       <div aria-live="polite">
-        <Outcome step={step} onDo={(action) => void submit('deed', action)} />
+        <Outcome step={step} onDo={(action) => void submit('action', action)} />
       </div>
     </>
   );
@@ -170,7 +166,7 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: 
   if (step.kind === 'choosing')
     return <p class="quiet">Each action shows a preview first. Nothing changes until you confirm it.</p>;
   if (step.kind === 'asking') return null;
-  const { deed: action } = step;
+  const { action } = step;
   const command = <Command text={commandText(actionArguments(action))} />;
   if (step.kind === 'forecasting') return <p class="busy">Computing the preview …</p>;
   if (step.kind === 'doing')
