@@ -21,6 +21,10 @@ export function powerDevice(more = '', id = 'power'): string {
 export class PowerCluster extends CrmCluster {
   /** The time that the device needs to switch a running host off. Milliseconds. */
   offMs = 1000;
+  /** The time that the device needs to report the power state. Milliseconds. */
+  statusMs = QUERY_MS;
+  /** The nodes that have asked for a power state so far, once for each query. */
+  readonly queries: string[] = [];
   /** The orders so far, in the form `n1 off n2`. */
   readonly orders: string[] = [];
   readonly off = new Set<string>();
@@ -75,7 +79,10 @@ export class PowerCluster extends CrmCluster {
     const isOrder = ['on', 'off', 'reboot'].includes(action);
     if (action === 'metadata') finish(1, 0, METADATA);
     else if (this.unplugged.has(host.name) || (isOrder && this.refused.has(target))) finish(QUERY_MS, 1);
-    else if (!isOrder) finish(QUERY_MS, action === 'status' && this.off.has(target) ? 2 : 0);
+    else if (action === 'status') {
+      this.queries.push(host.name);
+      finish(this.statusMs, this.off.has(target) ? 2 : 0);
+    } else if (!isOrder) finish(QUERY_MS, 0);
     else {
       this.orders.push(`${host.name} ${action} ${target}`);
       const tookMs = action === 'on' || this.off.has(target) ? QUERY_MS : this.offMs;

@@ -54,7 +54,10 @@ export class SilentPeers implements TimedPart {
         this.#context.outbox.log('warn', 'peer-off', `${name} is silent, and its power is off`, {
           peer: name,
         });
-      } else evidence.advance(name, () => this.#devices.queriedLevels(name), false);
+      } else {
+        const untilMs = toleranceEndingMs(this.#context, name);
+        evidence.advance(name, () => this.#devices.queriedLevels(name), false, untilMs);
+      }
     }
   }
 

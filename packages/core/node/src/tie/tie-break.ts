@@ -22,7 +22,7 @@ import { SettledCommits } from './settled-commits.ts';
 import { SilentPeers } from './silent-peers.ts';
 import { TieConditions } from './tie-conditions.ts';
 import { TieDevices } from './tie-devices.ts';
-import { TieEvidence } from './tie-evidence.ts';
+import { type DeviceResponses, TieEvidence } from './tie-evidence.ts';
 import {
   hasOrder,
   isClaiming,
@@ -76,7 +76,8 @@ export class TieBreak {
     parts: { member: LocalMember; runner: Runner; fenceService: FenceService },
   ) {
     const { member, runner, fenceService: service } = parts;
-    const newEvidence = () => new TieEvidence(context, runner, service.runs);
+    const responses: DeviceResponses = new Map();
+    const newEvidence = () => new TieEvidence(context, runner, service.runs, responses);
     this.#context = context;
     this.#member = member;
     this.#service = service;

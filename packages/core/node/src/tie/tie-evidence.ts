@@ -13,17 +13,33 @@ import { NEVER } from '@holdfast/ports';
 import type { PeerFinding } from '../io.ts';
 import type { Uses } from '../node-context.ts';
 
-type Context = Uses<'options' | 'timing' | 'timers' | 'outbox' | 'dirtyFlags' | 'nowMs' | 'wallMs'>;
+type Context = Uses<
+  'options' | 'timing' | 'timers' | 'outbox' | 'membership' | 'dirtyFlags' | 'nowMs' | 'wallMs'
+>;
 
 /** Exit codes of a fence agent's `status` action. */
 const STATUS = { on: 0, off: 2 };
 /** A query that takes longer may have outlasted an interruption of the network. Milliseconds. */
 const SLOW_QUERY_MS = 3000;
+/** Two queries that differ by at most this fraction show the speed of the device, not an interruption. */
+const SAME_SPEED = 0.25;
 /** The pause between two rounds doubles, because a shared device may allow only one session. Milliseconds. */
 const PAUSE_MS = { first: 1000, longest: 10_000 };
 
+/** The first response in a round of queries. */
+interface DeviceResponse {
+  readonly atMs: number;
+  readonly tookMs: number;
+  /** When the peer's port has returned at the latest, if the network was interrupted before this response. */
+  readonly settledMs: number;
+}
+
+/** The last response about each peer. A tie continues from what the queries during the tolerance have found. */
+export type DeviceResponses = Map<string, DeviceResponse>;
+
 /** One query of every power fence device, followed by one probe of the peer's host. */
 interface Round {
+  readonly peer: string;
   readonly startedMs: number;
   readonly levels: readonly DeviceLevel[];
   readonly queries: Map<FenceDevice, AgentRun>;
@@ -48,6 +64,7 @@ export class TieEvidence {
   readonly #context: Context;
   readonly #runner: Runner;
   readonly #runs: AgentRuns;
+  readonly #responses: DeviceResponses;
   #round: Round | undefined;
   #nextRoundMs = 0;
   #pauseMs = PAUSE_MS.first;
@@ -59,7 +76,8 @@ export class TieEvidence {
   #first: number | PeerFinding | undefined;
   #wasPresent = false;
 
-  constructor(context: Context, runner: Runner, runs: AgentRuns) {
+  constructor(context: Context, runner: Runner, runs: AgentRuns, responses: DeviceResponses) {
+    this.#responses = responses;
     this.#runs = runs;
     this.#context = context;
     this.#runner = runner;
@@ -91,10 +109,14 @@ export class TieEvidence {
     return hasReturned;
   }
 
-  /** @param levelsOf returns the fencing levels of the peer, reduced to their power fence devices */
-  advance(peer: string, levelsOf: () => readonly DeviceLevel[], canProbe: boolean): void {
-    const { timers } = this.#context;
-    if (!this.#round && timers.hasPassed('power query', this.#nextRoundMs))
+  /**
+   * @param levelsOf returns the fencing levels of the peer, reduced to their power fence devices
+   * @param untilMs a query that would end later is not sent, because it could only occupy the device
+   */
+  advance(peer: string, levelsOf: () => readonly DeviceLevel[], canProbe: boolean, untilMs = NEVER): void {
+    const { timers, nowMs } = this.#context;
+    const isInTime = nowMs + (this.#lastResponse(peer)?.tookMs ?? 0) < untilMs;
+    if (!this.#round && isInTime && timers.hasPassed('power query', this.#nextRoundMs))
       this.#startRound(peer, levelsOf());
     const round = this.#round;
     if (!round) return;
@@ -113,16 +135,15 @@ export class TieEvidence {
   }
 
   #responded(round: Round, device: FenceDevice, { rcCode, problem: reason }: RunResult): void {
-    const { nowMs, wallMs, timing, dirtyFlags } = this.#context;
+    const { nowMs, wallMs, dirtyFlags } = this.#context;
     dirtyFlags.dirty = true;
     round.queries.delete(device);
     if (rcCode === STATUS.off) round.off.add(device);
     if (round.levels.some((level) => level.every((each) => round.off.has(each)))) this.#foundDown();
     if ((rcCode === STATUS.on || rcCode === STATUS.off) && round.probeAtMs === undefined) {
-      // The probe follows the response, which shows that this node is connected. After an outage of the network, the
-      // peer's port may be the last to come back.
-      const wasCutOff = this.#unansweredMs !== undefined || nowMs - round.startedMs > SLOW_QUERY_MS;
-      round.probeAtMs = nowMs + (wasCutOff ? timing.linksReturnMs : 0);
+      const tookMs = nowMs - round.startedMs;
+      round.probeAtMs = this.#settledMs(round.peer, tookMs);
+      this.#responses.set(round.peer, { atMs: nowMs, tookMs, settledMs: round.probeAtMs });
       this.#hasDeviceReturned ||= this.#unansweredMs !== undefined;
       this.#unansweredMs = undefined;
       this.problem = undefined;
@@ -130,6 +151,27 @@ export class TieEvidence {
       this.problem = { reason, atMs: wallMs, failures: (this.problem?.failures ?? 0) + 1, isQuery: true };
     }
     this.#finishIfDone(round);
+  }
+
+  /**
+   * Returns when to probe after a response, which shows that this node is connected. After an outage of the network,
+   * the peer's port may be the last to come back.
+   */
+  #settledMs(peer: string, tookMs: number): number {
+    const { nowMs, timing } = this.#context;
+    const afterOutageMs = nowMs + timing.linksReturnMs;
+    if (this.#unansweredMs !== undefined) return afterOutageMs;
+    if (tookMs <= SLOW_QUERY_MS) return nowMs;
+    const last = this.#lastResponse(peer);
+    const isAsSlow = last !== undefined && Math.abs(tookMs - last.tookMs) <= SAME_SPEED * last.tookMs;
+    return isAsSlow ? Math.max(nowMs, last.settledMs) : afterOutageMs;
+  }
+
+  /** Returns the last response since the peer fell silent. */
+  #lastResponse(peer: string): DeviceResponse | undefined {
+    const response = this.#responses.get(peer);
+    const heardMs = this.#context.membership.peer(peer)?.lastHeardMs ?? NEVER;
+    return response && response.atMs > heardMs ? response : undefined;
   }
 
   probed(token: number, finding: PeerFinding): void {
@@ -163,7 +205,7 @@ export class TieEvidence {
     const devices = [...new Set(levels.flat())].filter(({ traits }) => traits.reportsStatus !== false);
     this.#nextRoundMs = NEVER;
     if (devices.length === 0) return;
-    const round: Round = { startedMs: nowMs, levels, queries: new Map(), off: new Set() };
+    const round: Round = { peer, startedMs: nowMs, levels, queries: new Map(), off: new Set() };
     this.#round = round;
     for (const device of devices) {
       const command = powerQueryCommand(deviceOn(device, options.name) ?? device, peer);

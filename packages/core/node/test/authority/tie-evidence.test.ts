@@ -240,3 +240,36 @@ describe("an operator's fencing in a tie", () => {
     expect(cluster.orders).toEqual([]);
   });
 });
+
+describe('a slow fence device', () => {
+  function slow(statusMs: number, nodes?: string[]): PowerCluster {
+    const cluster = serving('n2', '', nodes);
+    cluster.submit({ kind: 'timing', toleranceMs: 5000, origin: 'test' });
+    cluster.run(2000);
+    cluster.statusMs = statusMs;
+    return cluster;
+  }
+
+  test('is not asked again if the response would come after the tolerance', () => {
+    const cluster = slow(2500, NODES);
+    failoverMs(cluster, 'n2', 'hang');
+    expect(cluster.queries).toEqual(['n1']);
+  });
+
+  test('does not pass for an outage of the network when it has been as slow during the tolerance', () => {
+    const threeMs = failoverMs(slow(3300, NODES), 'n2', 'hang');
+    expect(failoverMs(slow(3300), 'n2', 'hang')).toBeLessThan(threeMs + 3500);
+  });
+
+  test('leaves the port of the peer its time to return if only one response was late', () => {
+    const cluster = slow(150);
+    cluster.unplugged.add('n2');
+    cluster.cut('n1', 'n2');
+    cluster.run(5000);
+    cluster.statusMs = 3300;
+    cluster.run(7000);
+    expect(cluster.orders).toEqual([]);
+    cluster.run(3000);
+    expect(cluster.orders).toContain('n1 off n2');
+  });
+});
