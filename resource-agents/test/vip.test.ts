@@ -264,6 +264,19 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
   });
 
+  test('migrates without a moment in which no node answers', async () => {
+    const parameters = { ip: '10.8.0.93', arp_count: '1' };
+    await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
+    const steps = [`${one}:migrate_to`, `${two}:migrate_from`, `${one}:stop`].map((each) => each.split(':'));
+    for (const [node, action = ''] of steps) {
+      await agents.expectCode(`${node}:vip`, action, parameters, 0);
+      inside(client, 'ping -c 1 -W 2 10.8.0.93');
+    }
+    expect(neighbour('10.8.0.93')).toBe(hardwareAddress(two));
+    await agents.expectCode(`${two}:vip`, 'monitor', parameters, 0);
+    await agents.expectCode(`${two}:vip`, 'stop', parameters, 0);
+  });
+
   test('is announced again by its monitor, to correct stale ARP caches', async () => {
     const parameters = { ip: '10.8.0.82', arp_count: '1' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);

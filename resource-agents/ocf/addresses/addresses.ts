@@ -2,6 +2,7 @@ import { type AgentContext, defineAgent, NotConfiguredError, parameter } from '@
 import { parseAddressList, type VirtualIp } from '@holdfast/model';
 import { announceAddresses, probeAddresses } from '../../shared/addresses/address-actions.ts';
 import { type AddressSet, neighbourParameters } from '../../shared/addresses/address-set.ts';
+import { handOverSet, takeOverSet } from '../../shared/addresses/migrate-set.ts';
 import { monitorSet } from '../../shared/addresses/monitor-set.ts';
 import { reloadSet, startSet, validateSet } from '../../shared/addresses/start-set.ts';
 import { stopSet } from '../../shared/addresses/stop-set.ts';
@@ -61,6 +62,8 @@ export const addresses = defineAgent({
   monitor: async (context) => monitorSet(setOf(context)),
   start: async (context) => startSet(setOf(context)),
   stop: async (context) => stopSet(setOf(context)),
+  migrateTo: async (context) => handOverSet(setOf(context)),
+  migrateFrom: async (context) => takeOverSet(setOf(context)),
   reload: async (context) => reloadSet(setOf(context)),
 });
 

@@ -3,6 +3,7 @@ import { type AgentContext, defineAgent, NotConfiguredError, parameter } from '@
 import { type VirtualIp, virtualIpProblem } from '@holdfast/model';
 import { announceAddresses, probeAddresses } from '../../shared/addresses/address-actions.ts';
 import { type AddressSet, neighbourParameters } from '../../shared/addresses/address-set.ts';
+import { handOverSet, takeOverSet } from '../../shared/addresses/migrate-set.ts';
 import { monitorSet } from '../../shared/addresses/monitor-set.ts';
 import { startSet, validateSet } from '../../shared/addresses/start-set.ts';
 import { stopSet } from '../../shared/addresses/stop-set.ts';
@@ -96,6 +97,15 @@ export const vip = defineAgent({
   async start(context) {
     const set = setOf(context);
     return isOmitted(context) ? recordHeld(context.runFolder, set.heldName, true) : startSet(set);
+  },
+
+  async migrateFrom(context) {
+    const set = setOf(context);
+    return isOmitted(context) ? recordHeld(context.runFolder, set.heldName, true) : takeOverSet(set);
+  },
+
+  async migrateTo(context) {
+    if (!isOmitted(context)) await handOverSet(setOf(context));
   },
 
   async stop(context) {

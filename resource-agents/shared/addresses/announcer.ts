@@ -8,8 +8,13 @@ import { type AddressOnInterface, announceOnce } from './neighbours.ts';
 export const REPEAT_ARGUMENT = 'repeat-announcement';
 
 /** Returns the background process that announces a resource's addresses. */
-export function announcer({ context, filePrefix }: AddressSet): SupervisedProcess {
+function announcer({ context, filePrefix }: AddressSet): SupervisedProcess {
   return new SupervisedProcess({ pidFile: join(context.runFolder, `${filePrefix}-announcer.pid`) });
+}
+
+/** Ends the announcements, which could direct neighbours back to this node after the addresses have moved. */
+export async function stopAnnouncing(set: AddressSet): Promise<void> {
+  if (announcer(set).find()) await announcer(set).stop({ signal: 'SIGKILL', graceMs: 0 });
 }
 
 /** Announces the addresses at once, and then once per second in the background. A failure is only logged. */

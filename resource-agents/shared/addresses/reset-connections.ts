@@ -62,7 +62,10 @@ export async function withoutConnections(
 }
 
 /** A failure is only logged. */
-async function resetConnections(context: AddressSet['context'], addresses: readonly string[]): Promise<void> {
+export async function resetConnections(
+  context: AddressSet['context'],
+  addresses: readonly string[],
+): Promise<void> {
   const batches = Map.groupBy(addresses, (_, at) => Math.floor(at / ADDRESSES_PER_CALL));
   const calls = [...batches.values()].map(async (batch) => {
     const problem = await resetBatch(context, batch);

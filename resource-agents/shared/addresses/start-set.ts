@@ -219,7 +219,8 @@ async function checkConflicts(
 ): Promise<readonly AddressOnInterface[]> {
   const wasProbed = context.meta('guarantee') === 'availability' && context.meta('address_probed') === 'true';
   // In a move or a failover the addresses were the cluster's own until a moment ago, and clients are waiting for them.
-  if (wasProbed || context.meta('previous_node') !== undefined) return [];
+  const isMove = context.meta('previous_node') !== undefined || context.operation === 'migrate_from';
+  if (wasProbed || isMove) return [];
   return context.parameters.collision_detection ? rejectAddressesInUse(context, targets, all) : targets;
 }
 

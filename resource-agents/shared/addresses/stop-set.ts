@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { AgentContext } from '@holdfast/agent-sdk';
 import { deleteRouting } from '../network/routing.ts';
 import type { AddressSet } from './address-set.ts';
-import { announcer } from './announcer.ts';
+import { stopAnnouncing } from './announcer.ts';
 import { hostAddressSource } from './host-address.ts';
 import {
   addressFinder,
@@ -26,8 +26,7 @@ const completedStops = new WeakSet<AgentContext>();
 
 /** Removes the routes and addresses, also those that only the record names. @throws AgentError */
 export async function stopSet(set: AddressSet): Promise<void> {
-  // Kill the announcer first, or it could direct neighbours back to this node after the addresses have moved.
-  if (announcer(set).find()) await announcer(set).stop({ signal: 'SIGKILL', graceMs: 0 });
+  await stopAnnouncing(set);
   const record = readRecord(set);
   const all = await listInterfaces(set);
   const found = await findRemovable(set, record);
@@ -57,7 +56,7 @@ export async function needsStop(set: AddressSet, record: SetRecord | undefined):
 }
 
 /** Returns the addresses that a stop has to remove. */
-async function findRemovable(set: AddressSet, record: SetRecord | undefined): Promise<FoundAddress[]> {
+export async function findRemovable(set: AddressSet, record: SetRecord | undefined): Promise<FoundAddress[]> {
   const find = addressFinder(await listInterfaces(set));
   const recorded = record?.addresses.map(({ ip: { address }, nic }) => ({ address, nic })) ?? [];
   return withoutHostAddresses(set, [

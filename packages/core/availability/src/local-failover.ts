@@ -89,7 +89,10 @@ export class LocalFailover implements TimedPart {
       this.peers.stop();
       return;
     }
-    const active = new Set(this.#member.operations.slots.possiblyActive());
+    // A service that may only arrive by migration must still be taken over if its source is lost.
+    const { slots } = this.#member.operations;
+    const isBegun = (id: string) => !slots.expected.has(id) || Boolean(slots.get(id)?.activeSince);
+    const active = new Set(slots.possiblyActive().filter(isBegun));
     const held = new Set(
       this.#services().filter(({ primitives }) => primitives.some((id) => active.has(id))),
     );

@@ -460,10 +460,13 @@ export class InMemoryWorld {
   #takeEffect(host: InMemoryHost, run: AgentRun): void {
     const { operation, attributes } = run;
     const resource = this.#serviceOf(run);
-    if (operation === 'stop' || operation === 'migrate_to') host.active.delete(resource);
-    // As with a virtual machine, the service is active on the target once `migrate_to` finishes.
+    // A virtual machine is on the target once `migrate_to` finishes. An address is added there by `migrate_from`.
+    const isAddress = run.type === 'vip';
+    const isTransfer = operation === 'migrate_to' && !isAddress;
+    if (operation === 'stop' || isTransfer) host.active.delete(resource);
+    const isStart = operation === 'start' || (operation === 'migrate_from' && isAddress);
     const target = attributes.CRM_meta_migrate_target ?? '';
-    const place = operation === 'start' ? host : operation === 'migrate_to' ? this.host(target) : undefined;
+    const place = isStart ? host : isTransfer ? this.host(target) : undefined;
     if (!place) return;
     place.active.add(resource);
     this.onActive(resource);

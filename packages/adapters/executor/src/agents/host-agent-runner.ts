@@ -59,7 +59,16 @@ interface Entry extends QueuedRun {
 const METADATA_MAX_BYTES = 1024 * 1024;
 /** Maximum length of a failed operation's stderr that is logged. */
 const LOGGED_ERROR_LENGTH = 4096;
-const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'promote', 'demote', 'notify'];
+const PRESTARTED_OPERATIONS: readonly string[] = [
+  'monitor',
+  'start',
+  'stop',
+  'promote',
+  'demote',
+  'notify',
+  'migrate_to',
+  'migrate_from',
+];
 /** Delay between a probe and reading the agent's metadata, so that the starts that follow the probe come first. */
 const PRESTART_DELAY_MS = 500;
 /** Idempotent operations, which are safe to retry at any time. */
