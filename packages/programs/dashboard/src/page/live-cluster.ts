@@ -1,5 +1,6 @@
 import type { OperatorAction } from '../actions/operator-action.ts';
 import type { ClusterView, StoryView, TimelineView } from '../view/cluster-view.ts';
+import type { ApiRoute, PostedPath } from '../view/routes.ts';
 import type { FreshnessInput } from './data-freshness.ts';
 import { readStream } from './event-reader.ts';
 import { splitKey } from './route.ts';
@@ -88,7 +89,7 @@ export class LiveCluster {
   }
 
   /** Sends a request to a route below `/api/`. @throws RequestError */
-  async post<T>(route: string, request: unknown): Promise<T> {
+  async post<T>(route: PostedPath, request: unknown): Promise<T> {
     const response = await this.#fetch(`POST /api/${route}`, request);
     const body = (await response.json()) as T & ErrorBody;
     if (response.ok) return body;
@@ -186,7 +187,7 @@ export class LiveCluster {
     this.#onChange(this.#state);
   }
 
-  #fetch(route: string, body?: unknown): Promise<Response> {
+  #fetch(route: ApiRoute, body?: unknown): Promise<Response> {
     const [method = 'GET', path = ''] = route.split(' ');
     const { key } = this.#state;
     return fetch(path, {

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ControlClient, HoldfastError } from '@holdfast/client';
 import { actionArguments, commandText, parseAction, parseName } from '../actions/operator-action.ts';
 import type { Connection } from '../tasks/tasks.ts';
+import type { ApiRoute } from '../view/routes.ts';
 import type { Authenticator, DashboardUser } from './authenticator.ts';
 import type { ClusterFeed, FeedItem } from './cluster-feed.ts';
 import type { CommandRunner } from './command-runner.ts';
@@ -90,13 +91,13 @@ export class DashboardServer {
       if (file) return this.#sendFile(request, response, file);
       if (!this.#isSameOrigin(request))
         return sendText(response, 403, 'Cross-origin requests are not allowed.');
-      await this.#handleApi(`${request.method} ${path}`, request, response);
+      await this.#handleApi(`${request.method} ${path}` as ApiRoute, request, response);
     } catch (error) {
       sendError(response, error);
     }
   }
 
-  #handleApi(route: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  #handleApi(route: ApiRoute, request: IncomingMessage, response: ServerResponse): Promise<void> {
     const respond = (compute: (connection: Connection, body: unknown) => Promise<unknown>, isEdit = false) =>
       this.#withUser(request, response, async (dashboardUser) => {
         const connection = this.#connectionOf(dashboardUser);
@@ -148,6 +149,7 @@ export class DashboardServer {
       case 'POST /api/configuration/apply':
         return respond((connection, body) => this.#edits.apply(connection, body), true);
       default:
+        route satisfies never;
         request.resume();
         return sendJson(response, 404, { message: 'Not found.' });
     }
