@@ -1,7 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { chartOf } from './chart.ts';
 import { MIX, scheduleOf } from './schedule.ts';
-import { type Run, tablesOf } from './tables.ts';
+import { type Run, tablesOf, withResults } from './tables.ts';
 
 /** A run in which each event on the active host costs the same, and each daemon crash may reset a node. */
 function runOf(name: string, downtimeMs: number, healthyResets = 0): Run {
@@ -42,4 +43,12 @@ test('the tables and the chart sum the events by kind', () => {
 test('a run that ended early has no total and gives no ratio', () => {
   const tables = tablesOf([{ ...runOf('Holdfast', 1000), failure: 'timeout' }, runOf('Pacemaker', 4000)]);
   expect(tables).toContain("| **incomplete** | **124.0** |\n| Holdfast's ratio |  |  |  |");
+});
+
+test('new results replace the published ones, and nothing else on the page', () => {
+  const page = readFileSync(new URL('README.md', import.meta.url), 'utf8');
+  const written = withResults(page, 'It costs $1.\n');
+  expect(written).toContain('-->\n\nIt costs $1.\n\n<!-- End -->');
+  expect(written).not.toContain("Holdfast's ratio");
+  expect(written).toContain(page.slice(page.indexOf('## Method')));
 });

@@ -1,5 +1,5 @@
 // Takes Holdfast and its peers through the same schedule of faults. README.md describes the method and the options.
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -12,7 +12,7 @@ import { Hosts, prepareRoot } from './hosts.ts';
 import type { Product } from './products.ts';
 import { runSchedule } from './run-schedule.ts';
 import { KINDS, scheduleOf } from './schedule.ts';
-import { type Run, tablesOf } from './tables.ts';
+import { type Run, tablesOf, withResults } from './tables.ts';
 import { WORKLOADS, type Workload } from './workloads.ts';
 
 const { values: flags, positionals } = parseArgs({
@@ -23,6 +23,7 @@ const { values: flags, positionals } = parseArgs({
     kind: { type: 'string', multiple: true },
     together: { type: 'string', default: '2' },
     package: { type: 'string' },
+    publish: { type: 'boolean', default: false },
     out: { type: 'string', default: join(import.meta.dirname, 'dist') },
   },
 });
@@ -43,6 +44,8 @@ const kinds = flags.kind?.map((name) => oneOf(KINDS, name)) ?? KINDS;
 const only = flags.only && oneOf(['holdfast', 'peer'], flags.only);
 if (![...flags.seed, flags.together].every((each) => /^[1-9]\d{0,8}$/.test(each)))
   refuse('--seed and --together must be positive integers');
+if (flags.publish && (flags.seed.length > 1 || flags.kind || only || positionals.length > 0))
+  refuse('--publish needs one seed, with all workloads, products and events');
 const reason = installedMachinesSkipReason() ?? bmcSkipReason();
 if (reason) refuse(`cannot run the benchmark: ${reason}`);
 
@@ -132,7 +135,12 @@ const tables = tablesOf(runs);
 writeFileSync(join(flags.out, 'results.json'), `${JSON.stringify(runs, null, 1)}\n`);
 writeFileSync(join(flags.out, 'tables.md'), tables);
 if (!process.exitCode) writeFileSync(join(flags.out, 'downtime.svg'), chartOf(runs));
-console.log(`${tables}\nThe hosts had ${versions}.`);
-console.log(
-  `The cores were ${Math.round((100 * (busyMs - busyBeforeMs)) / (totalMs - totalBeforeMs))} % busy.`,
-);
+const busyPercent = Math.round((100 * (busyMs - busyBeforeMs)) / (totalMs - totalBeforeMs));
+const conditions = `The run had \`--seed ${flags.seed.join(' --seed ')} --together ${flags.together}\`, \
+and kept the ${cpus().length} cores ${busyPercent} % busy.\nThe hosts had ${versions}.\n`;
+console.log(`${tables}\n${conditions}`);
+if (flags.publish && !process.exitCode) {
+  const page = join(import.meta.dirname, 'README.md');
+  writeFileSync(page, withResults(readFileSync(page, 'utf8'), `${conditions}\n${tables}`));
+  copyFileSync(join(flags.out, 'downtime.svg'), join(import.meta.dirname, 'downtime.svg'));
+}

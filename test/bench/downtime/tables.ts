@@ -132,8 +132,8 @@ export function tablesOf(runs: readonly Run[]): string {
     ([workload, own]) => `### ${WORKLOADS[workload].title}\n\n${downtimeTableOf(workload, own)}`,
   );
   const legend =
-    'Seconds without service, for each seed. In parentheses: healthy nodes reset (R), seconds with two holders (H), and ' +
-    'events that needed a person (P).\n';
+    'The tables give seconds without service. In parentheses are healthy nodes reset (R), seconds with two holders (H),\n' +
+    'and events that needed a person (P).\n';
   return [
     legend,
     ...tables,
@@ -141,4 +141,11 @@ export function tablesOf(runs: readonly Run[]): string {
     `### Tolerance and failover\n\n${failoverTableOf(runs)}`,
     ...overrunsOf(runs),
   ].join('\n');
+}
+
+/** Returns the page with new results between its two markers. */
+export function withResults(page: string, results: string): string {
+  const marked = /(<!-- Written by .* -->\n)[\s\S]*(<!-- End -->)/;
+  if (!marked.test(page)) throw new Error('the page has no markers for the results');
+  return page.replace(marked, (_, begin, end) => `${begin}\n${results}\n${end}`);
 }
