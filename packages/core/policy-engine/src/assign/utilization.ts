@@ -53,6 +53,14 @@ export function compareCapacity(a: NodeInstance, b: NodeInstance): number {
   return result;
 }
 
+/** Returns whether a primitive, with its group, would not fit beside what has been assigned to another node. */
+export function lacksCapacity(state: ClusterState, resource: ResourceInstance, node: NodeInstance): boolean {
+  if (state.options.placementStrategy === 'default') return false;
+  const { parent } = resource;
+  const parts = parent?.isGroup && parent.isCollocated ? parent.children : [resource];
+  return !fits(node, totalOf(parts.filter(({ assignedTo }) => assignedTo && assignedTo !== node)));
+}
+
 function fits(node: NodeInstance, needs: ReadonlyMap<string, number>): boolean {
   for (const [name, need] of needs) {
     if (need > (node.capacityLeft.get(name) ?? 0)) return false;
@@ -116,8 +124,12 @@ function sumUtilization(
     // Pacemaker counts the first container a second time with its bundle.
     if (first?.assigned === false && parts.size === size && pacemakerCompatible) countedTwice.push(first);
   }
+  return totalOf([...parts, ...countedTwice]);
+}
+
+function totalOf(parts: readonly ResourceInstance[]): Map<string, number> {
   const sum = new Map<string, number>();
-  for (const part of [...parts, ...countedTwice]) {
+  for (const part of parts) {
     for (const [name, need] of part.utilization) sum.set(name, (sum.get(name) ?? 0) + need);
   }
   return sum;

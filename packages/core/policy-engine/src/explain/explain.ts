@@ -1,4 +1,5 @@
 import { INFINITY_SCORE } from '@holdfast/model';
+import { lacksCapacity } from '../assign/utilization.ts';
 import { describeFailback } from '../node-criteria/failback-delay.ts';
 import type { ActionExplanation, Decision, NodeExplanation, ResourceExplanation } from '../result.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
@@ -6,7 +7,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { type ScoreChange, sum } from '../state/score-journal.ts';
+import { CAPACITY_SOURCE, type ScoreChange, sum } from '../state/score-journal.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { describeFailure, FAILURE_SOURCES } from './failure-text.ts';
 import { describeBans, describeSource } from './score-source-text.ts';
@@ -85,7 +86,9 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   if (!resource.managed) return 'the resource is unmanaged, so the cluster does not move it';
   if (chosen === undefined) return 'the resource is not assigned to any node';
   const best = resource.allowed.score(chosen.index);
-  return best > score ? `${chosen.name} has a higher score` : `${chosen.name} was chosen with an equal score`;
+  const lead = `${chosen.name} ${best > score ? 'has a higher score' : 'was chosen with an equal score'}`;
+  // Resources that were assigned later may have filled the node, so no ban records that.
+  return lacksCapacity(state, resource, node) ? `${describeSource(CAPACITY_SOURCE)}, and ${lead}` : lead;
 }
 
 /** Names the member of a resource's group whose broken agent or crash loop keeps the group off a node. */

@@ -407,3 +407,29 @@ describe('the utilization of a colocated group', () => {
     expect(placeOfA(grouped('false', needing('m2', '3')), [], [])).toBe('n1');
   });
 });
+
+test.each([
+  ['a primitive', needing('a', '2'), '3'],
+  [
+    'a group',
+    { kind: 'group', id: 'g', meta: [], params: [], members: [needing('a', '1'), needing('c', '1')] },
+    '3',
+  ],
+] as const)(
+  'explains that a node which a later resource has filled lacks capacity for %s',
+  (_, first, cpu) => {
+    const home = (resource: string, name: string) =>
+      ({ kind: 'location', id: resource, resource, node: name, score: '100', sets: [], rules: [] }) as const;
+    const whyNot = (strategy: string) =>
+      computeTransition(
+        cluster({
+          nodes: [node('n1', cpu), node('n2', cpu)],
+          resources: [first, needing('b', '2', { priority: '-1' })],
+          constraints: [home(first.id, 'n1'), home('b', 'n2')],
+          options: { 'placement-strategy': strategy },
+        }),
+      ).explanation.find(({ resource }) => resource === 'a')?.nodes[1]?.whyNot;
+    expect(whyNot('utilization')).toBe('the node has insufficient free capacity, and n1 has a higher score');
+    expect(whyNot('default')).toBe('n1 has a higher score');
+  },
+);
