@@ -108,8 +108,8 @@ export class MembershipDriver {
       return;
     }
     if (type === 'peer-health-changed' || type === 'peer-progress-changed') return;
-    if (type === 'peer-suspected' || CONTACT_LOST.has(type))
-      oneWayPeers.check(event.peer, nowMs, timing.detectionMs);
+    if (type === 'peer-suspected' || CONTACT_LOST.has(type)) oneWayPeers.check(event.peer, nowMs, timing);
+    if (type === 'peer-restarted') oneWayPeers.noteRestart(event.peer, nowMs);
     const level = type !== 'link-down' && CONTACT_LOST.has(type) ? 'warn' : 'debug';
     outbox.log(level, type, `${event.peer}: ${type}`, { ...event });
     if (type === 'peer-suspected' || type === 'peer-silent' || type === 'peer-lost')

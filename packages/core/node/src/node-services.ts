@@ -114,7 +114,7 @@ export function createContext(init: RunningNodeInit, runner: Runner, later: Late
     dirtyFlags: new DirtyFlags(),
     fenceRuns: new LocalFenceRuns(stored.records, write),
     fenceSetup: new FenceSetup(replica, fenceAgents),
-    oneWayPeers: new OneWayPeers(self, membership),
+    oneWayPeers: new OneWayPeers(self, membership, nowMs),
     stalledReports: new StalledReports(),
     witnessObjects: new WitnessObjects(outbox, replica),
     wonObjects: new WonWitnessObjects(stored.records, write),

@@ -1,4 +1,5 @@
 import type { Membership } from '@holdfast/membership';
+import type { Timing } from './timing.ts';
 
 /**
  * How long a peer stays marked at least, in milliseconds. A path that drops only large packets works briefly after each
@@ -16,6 +17,8 @@ interface ContactLoss {
   /** When a loss of contact with this incarnation was last found to be one-way. */
   readonly oneWayMs: number;
   readonly detectionMs: number;
+  /** Until when either daemon had only just started, and so was busy enough to answer late. */
+  readonly settledMs: number;
 }
 
 /** Tracks peers whose messages arrive but that do not receive this node's: a network fault, not a dead node. */
@@ -23,14 +26,21 @@ export class OneWayPeers {
   readonly #self: string;
   readonly #membership: Membership;
   readonly #losses = new Map<string, ContactLoss>();
+  readonly #startedMs: number;
+  readonly #restartedMs = new Map<string, number>();
 
-  constructor(self: string, membership: Membership) {
+  constructor(self: string, membership: Membership, nowMs: number) {
+    this.#startedMs = nowMs;
     this.#self = self;
     this.#membership = membership;
   }
 
+  noteRestart(name: string, nowMs: number): void {
+    this.#restartedMs.set(name, nowMs);
+  }
+
   /** Call it when a peer is suspected, and again when contact is lost. It must be heard both times. */
-  check(name: string, nowMs: number, detectionMs: number): void {
+  check(name: string, nowMs: number, { detectionMs, settlingMs }: Timing): void {
     const membership = this.#membership;
     const { incarnation, health, lastHeardMs = Number.NEGATIVE_INFINITY } = membership.peer(name) ?? {};
     const contactMs = membership.contactMs(name);
@@ -45,7 +55,8 @@ export class OneWayPeers {
       (last?.contactMs === contactMs && last.isExplained);
     const earlierMs = last && !isExplained ? last.oneWayMs : Number.NEGATIVE_INFINITY;
     const oneWayMs = !isExplained && nowMs - contactMs >= detectionMs ? nowMs : earlierMs;
-    this.#losses.set(name, { incarnation, contactMs, isExplained, oneWayMs, detectionMs });
+    const settledMs = (this.#restartedMs.get(name) ?? this.#startedMs) + settlingMs;
+    this.#losses.set(name, { incarnation, contactMs, isExplained, oneWayMs, detectionMs, settledMs });
   }
 
   /** Describes the network fault and its likely cause. Returns undefined if none is known, or the peer is silent. */
@@ -53,7 +64,9 @@ export class OneWayPeers {
     const loss = this.#losses.get(name);
     if (!loss || !Number.isFinite(loss.oneWayMs)) return undefined;
     const isInContact = nowMs - this.#membership.contactMs(name) < loss.detectionMs;
-    if (isInContact && nowMs - loss.oneWayMs >= RETENTION_MS) return undefined;
+    // A loss that begins before both daemons have settled counts only afterwards, and only while it lasts.
+    const isRetained = loss.oneWayMs >= loss.settledMs && nowMs - loss.oneWayMs < RETENTION_MS;
+    if (nowMs < loss.settledMs || (isInContact && !isRetained)) return undefined;
     const { incarnation, lastHeardMs = Number.NEGATIVE_INFINITY } = this.#membership.peer(name) ?? {};
     if (incarnation !== loss.incarnation || nowMs - lastHeardMs >= loss.detectionMs / 2) return undefined;
     return (

@@ -13,7 +13,7 @@ test('a node that receives nothing is reported in the status, then in the fencin
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(5000, () => world.where('web').length === 1);
-  world.run(4000);
+  world.run(9000);
   const leader = world.leader()!.name;
   const deaf = NAMES.find((name) => name !== leader)!;
   const status = () => world.host(leader).node!.status()!;
@@ -148,4 +148,22 @@ test('a node whose only link drops large packets is reset once, then waits for t
       .nodes.map(({ state }) => state),
   ).toEqual(['online', 'online', 'online']);
   expect(world.fenceRuns).toHaveLength(1);
+});
+
+test.each([
+  ['is not blamed if it ends', 2000],
+  ['is reported if it lasts', 20_000],
+])('a one-way delay just after a common start %s', (_, forMs) => {
+  const world = new InMemoryWorld();
+  bootCluster(world, NAMES);
+  world.run(2000);
+  const leader = world.leader()!.name;
+  const other = NAMES.find((name) => name !== leader)!;
+  const isBlamed = () => world.host(leader).node!.status()!.warnings.join().includes('MTU');
+  world.cuts.add(`${leader}>${other}`);
+  world.run(forMs);
+  expect(isBlamed()).toBe(forMs > 10_000);
+  world.cuts.clear();
+  world.run(2000);
+  expect(world.run(15_000, isBlamed)).toBe(false);
 });
