@@ -1,4 +1,4 @@
-import type { OwnRecords } from '@holdfast/cluster-state';
+import { type OwnRecords, possiblyActiveOn } from '@holdfast/cluster-state';
 import { ownershipSubject } from '@holdfast/model';
 import { asAdmitted, assuming, ownView, partOf } from '@holdfast/planning';
 import { readCluster } from '@holdfast/policy-engine';
@@ -67,6 +67,28 @@ export function withLastSeen(
     const lastSeen = reported.get(each.id)?.filter(({ node }) => others.has(node)) ?? [];
     if (lastSeen.length === 0) return each;
     return { ...each, lastSeen, ...(each.parts && { parts: each.parts.map(extended) }) };
+  };
+  return resources.map(extended);
+}
+
+/** Adds the nodes out of contact that may run a resource according to the log. Unlike a report, it outlasts a restart. */
+export function withAbsentOwners(
+  resources: readonly ResourceReport[],
+  { nodes }: StatusReport,
+  { state, facts }: StatusView['replica'],
+): ResourceReport[] {
+  const owned = nodes
+    .filter((node) => node.state === 'unclean' || node.state === 'unknown')
+    .flatMap(({ name }) => possiblyActiveOn(state, facts, name).map((instance) => ({ name, instance })));
+  const owners = Map.groupBy(owned, ({ instance }) => ownershipSubject(instance).resource);
+  const extended = (each: ResourceReport): ResourceReport => {
+    const parts = each.parts?.map(extended);
+    const names = [
+      ...(each.mayRunOn ?? []),
+      ...(owners.get(each.id) ?? []).map(({ name }) => name),
+      ...(parts ?? []).flatMap(({ mayRunOn = [] }) => mayRunOn),
+    ];
+    return names.length === 0 ? each : { ...each, mayRunOn: [...new Set(names)], ...(parts && { parts }) };
   };
   return resources.map(extended);
 }

@@ -14,7 +14,7 @@ import { withOwnSuspensions } from './drbd-health.ts';
 import type { LeaderView } from './leader-view.ts';
 import { localState } from './local-state.ts';
 import type { NewestReport } from './newest-report.ts';
-import { ownResources, withLastSeen } from './own-resources.ts';
+import { ownResources, withAbsentOwners, withLastSeen } from './own-resources.ts';
 import { statusReport, unknownResources } from './status-report.ts';
 import { StatusReceiver, StatusSender, type StatusUpdate } from './status-stream.ts';
 import type { StatusView } from './status-view.ts';
@@ -165,7 +165,8 @@ export class StatusPublisher {
     const ageMs = newest.ageMs(context.nowMs);
     if (lacksMajority(own)) {
       const { appliedIndex } = received ?? own;
-      const resources = withLastSeen(this.#ownResources(), own, received);
+      const known = withAbsentOwners(this.#ownResources(), own, context.replica);
+      const resources = withLastSeen(known, own, received);
       const checks = failingChecks(context.options.name, this.#sources.own.attributes.toRecord());
       const warnings = warningFields([...warningsOf(own), ...checks]);
       const { lastTerm: term, lastIndex: index } = context.replica.consensus;

@@ -126,3 +126,23 @@ test('three nodes with one voter are not reported as sound', () => {
   world.run(5000);
   expect(problemsOf(statusOf(world))).toMatchObject([{ code: 'QUORUM_AT_RISK', level: 'warning' }]);
 });
+
+test.each([false, true])(
+  'without quorum, the status names where a resource last ran (restarted: %s)',
+  (restarts) => {
+    const world = clusterWith(3, POWER, serviceOn('db', 'n3'), serviceOn('web', 'n1'));
+    world.fenceWorks = false;
+    world.kill('n3', false);
+    world.run(20_000);
+    world.kill('n2', false);
+    if (restarts) {
+      world.kill('n1', false);
+      world.boot('n1');
+    }
+    world.run(10_000);
+    const { quorate, resources } = statusOf(world, 'n1');
+    const mayRunOn = (id: string) => resources.find((each) => each.id === id)?.mayRunOn ?? [];
+    expect([quorate, mayRunOn('db')]).toEqual([false, ['n3']]);
+    expect(mayRunOn('web').filter((node) => node !== 'n1')).toEqual([]);
+  },
+);
