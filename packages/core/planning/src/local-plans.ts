@@ -22,6 +22,8 @@ import { ResourceFamilies } from './graph/independent-part.ts';
 // What the policy engine would do with the resources that prefer availability if this node were alone (rule 30).
 
 const ANY = '*';
+/** The score of a node on which a service is in a crash loop. Any other node that can run it has a higher one. */
+const LAST_RESORT_SCORE = -1;
 
 /** The agents that maintain a node attribute, with its name. */
 const ATTRIBUTE_AGENTS = new Map<
@@ -212,8 +214,12 @@ function suitability(service: FloatingService, result: PolicyResult, broken: rea
     .flatMap(({ nodes }) => nodes.filter(({ chosen }) => chosen).map(({ score }) => score));
   // Unlike a leader, this node cannot know that no other node would do better, so it gives up a service that is broken.
   const mayRun = scores.length > 0 && !broken.some(isOwn);
+  const shouldLeave = [...result.state.shouldLeave].some((each) =>
+    each.primitives().some(({ id }) => isOwn(id)),
+  );
+  const score = shouldLeave ? LAST_RESORT_SCORE : scores.reduce((sum, each) => sum + each, 0);
   return {
-    score: mayRun ? scores.reduce((sum, each) => sum + each) : null,
+    score: mayRun ? score : null,
     isActive: result.instances.some(
       ({ resource, node, pending }) => isOwn(resource) && node !== null && !pending,
     ),

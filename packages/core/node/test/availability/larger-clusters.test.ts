@@ -3,7 +3,7 @@
 import { FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 import { HoldfastError } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { AVAILABLE, FLOATING, FloatingCluster, MONITOR, PAIR } from './floating-cluster.ts';
+import { AVAILABLE, FLOATING, FloatingCluster, MONITOR, PAIR, VIP, WEB } from './floating-cluster.ts';
 
 const THREE = `${FLOATING}\nlocation second vip 50: n3`;
 
@@ -141,5 +141,51 @@ describe('a node that learns that it no longer belongs to the cluster', () => {
     expect(cluster.host('n1').exit).toBeFalsy();
     expect(cluster.run(5000, () => cluster.host('n1').exit?.clean === false)).toBe(true);
     expect([...cluster.host('n1').active.keys()]).toEqual([]);
+  });
+});
+
+describe('a crash loop while a node is unaccounted for', () => {
+  function crashTwice(text: string, service: string): FloatingCluster {
+    const cluster = new FloatingCluster(text, NODES);
+    cluster.kill('n3', true);
+    cluster.run(8000);
+    crash(cluster, 'n1', service);
+    expect(cluster.where('vip')).toEqual(['n1']);
+    crash(cluster, 'n1', service);
+    return cluster;
+  }
+
+  function crash(cluster: FloatingCluster, node: string, service: string): void {
+    // An address that is merely deleted is put back without a failure.
+    cluster.faults.set(`${node} monitor ${service}`, 1);
+    cluster.run(2000, () => !cluster.where(service).includes(node));
+    cluster.faults.delete(`${node} monitor ${service}`);
+    cluster.run(3000);
+  }
+
+  const GROUP = `${VIP}\n${WEB}\ngroup site vip web ${AVAILABLE}\nlocation first site 100: n1`;
+  test.each([
+    ['the address', FLOATING, 'vip'],
+    ['a member of its group', GROUP, 'web'],
+    ['the clone instance beside it', FLOATING, 'web'],
+  ])('of %s moves the address for good', (_, text, service) => {
+    const cluster = crashTwice(text, service);
+    expect(cluster.where('vip')).toEqual(['n2']);
+    cluster.takeChanges();
+    cluster.run(10_000);
+    expect(cluster.takeChanges()).toEqual([]);
+  });
+
+  test('on every node leaves the address running', () => {
+    const cluster = crashTwice(FLOATING, 'vip');
+    for (let round = 0; round < 3; round++) {
+      crash(cluster, cluster.where('vip')[0] ?? '', 'vip');
+      expect(cluster.where('vip')).toHaveLength(1);
+    }
+  });
+
+  test('moves nothing that has a migration-threshold', () => {
+    const cluster = crashTwice(`${FLOATING}\nrsc_defaults migration-threshold=5`, 'vip');
+    expect(cluster.where('vip')).toEqual(['n1']);
   });
 });

@@ -59,8 +59,9 @@ export function banCrashLoops(state: ClusterState, lifted: ReadonlySet<string>):
   const bans: CrashLoopBan[] = [];
   for (const [id, instances] of byHistory)
     for (const { node, isOld } of loopsOf(state, instances[0] as ResourceInstance, id, failing))
-      for (const { subject, apply, ...ban } of avoidances(state, id, instances, node)) {
+      for (const { subject, leaves, apply, ...ban } of avoidances(state, id, instances, node)) {
         const key = `${subject} ${node.name}`;
+        if (leaves) state.shouldLeave.add(leaves);
         if (lifted.has(returnKey(key)))
           for (const each of instances) adjustScore(each.top(), node, INFINITY_SCORE, NEEDED_HERE);
         if (lifted.has(key)) continue;
@@ -97,6 +98,8 @@ function loopsOf(
 }
 
 interface Avoidance extends Pick<CrashLoopBan, 'subject'>, Partial<Pick<CrashLoopBan, 'instances'>> {
+  /** The resource that is banned. Absent if only a role is. */
+  readonly leaves?: ResourceInstance;
   readonly apply: () => void;
 }
 
@@ -112,10 +115,12 @@ function* avoidances(
   const working = instances.filter((each) => worksOn(each, node));
   // With any `migration-threshold`, the operator has decided when the resource moves.
   const mayMove = !first.meta.has('migration-threshold');
-  const ban = (resource: ResourceInstance, source: string) => () =>
-    adjustScore(resource, node, -INFINITY_SCORE, source);
+  const ban = (leaves: ResourceInstance, source: string) => ({
+    leaves,
+    apply: () => adjustScore(leaves, node, -INFINITY_SCORE, source),
+  });
   if (mayMove && working.length === 0)
-    yield { subject: id, instances, apply: ban(first.unique ? first : top, 'crash loop') };
+    yield { subject: id, instances, ...ban(first.unique ? first : top, 'crash loop') };
   if (!top.isClone) return;
   const promoted = (mayMove ? working : instances).filter(({ role }) => role === Role.promoted);
   if (top.promotable && !promoted.some(({ runningOn }) => runningOn.includes(node))) {
@@ -126,7 +131,7 @@ function* avoidances(
   for (const { dependent, score, primaryRole } of mayMove ? top.colocatedWithThis : []) {
     const staysPut = working.length > 0 && dependent.primitives().some((each) => worksOn(each, node));
     if (score > 0 && primaryRole !== Role.promoted && !dependent.top(true).isCollective && !staysPut)
-      yield { subject: `${dependent.id} beside ${id}`, apply: ban(dependent, KEEPS_FAILING) };
+      yield { subject: `${dependent.id} beside ${id}`, ...ban(dependent, KEEPS_FAILING) };
   }
 }
 

@@ -93,6 +93,8 @@ export class ClusterState {
   readonly failedOperations: FailedOperation[] = [];
   /** The nodes that a resource avoids after a crash loop, by history id. */
   avoided: readonly { readonly id: string; readonly node: NodeInstance }[] = [];
+  /** What should leave a node because of a crash loop, even if it stays because it has nowhere to go. */
+  readonly shouldLeave = new Set<ResourceInstance>();
   /** The findings of the nodes that could otherwise take over a resource. */
   readonly unready: {
     readonly id: string;
