@@ -203,7 +203,8 @@ export class MigrationTargets {
       return false;
     }
     if (!this.#quietSince.has(name)) this.#quietSince.set(name, this.#current.newest);
-    const isInDoubt = assessOwnership(entry, instance) === 'released' && !this.needsStop(target, entry);
+    const isReleased = assessOwnership(entry, instance, target.incarnation) === 'released';
+    const isInDoubt = isReleased && !this.needsStop(target, entry);
     // The next transition completes a migration that has been sent. Without a history it would be ordered again.
     if (!isInDoubt || this.#awaitsMigrateFrom(target, entry)) {
       this.#reprobeAtMs.delete(name);
