@@ -26,7 +26,13 @@ import { applyOrderings } from './orderings/apply-orderings.ts';
 import { Dependencies } from './orderings/dependencies.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
 import { costlyBans } from './review/costly-bans.ts';
-import { avoidFutileStops, type FutileStops, findFutileStops, hasObstacles } from './review/futile-stops.ts';
+import {
+  avoidFutileStops,
+  explainBlockedRecoveries,
+  type FutileStops,
+  findFutileStops,
+  hasObstacles,
+} from './review/futile-stops.ts';
 import { fenceStuck, stuckWithoutTicket } from './review/lost-tickets.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
@@ -57,7 +63,12 @@ export function computeTransition(input: ClusterInformation, options: ComputeOpt
 
 /** Returns a plan that interrupts no healthy instance in vain. Each round exempts at least one more instance. */
 function feasiblePlan(input: ClusterInformation, options: ComputeOptions, lifted: ReadonlySet<string>): Plan {
-  let corrections: Corrections = { lifted, unplaced: new Map(), kept: new Map() };
+  let corrections: Corrections = {
+    lifted,
+    unplaced: new Map(),
+    kept: new Map(),
+    recoveredInPlace: new Map(),
+  };
   let plan = computeOnce(input, options, corrections);
   const stuck = plan.dependencies ? stuckWithoutTicket(plan.state, plan.dependencies) : [];
   if (stuck.length > 0) {
@@ -65,12 +76,13 @@ function feasiblePlan(input: ClusterInformation, options: ComputeOptions, lifted
     plan = computeOnce(input, options, corrections);
   }
   for (; ; plan = computeOnce(input, options, corrections)) {
-    const found = plan.dependencies && findFutileStops(plan.state, plan.dependencies, corrections.unplaced);
-    if (!found || found.unplaced.size + found.kept.size === 0) return plan;
+    const found = plan.dependencies && findFutileStops(plan.state, plan.dependencies, corrections);
+    if (!found || found.unplaced.size + found.kept.size + found.recoveredInPlace.size === 0) return plan;
     corrections = {
       ...corrections,
       unplaced: new Map([...corrections.unplaced, ...found.unplaced]),
       kept: new Map([...corrections.kept, ...found.kept]),
+      recoveredInPlace: new Map([...corrections.recoveredInPlace, ...found.recoveredInPlace]),
     };
   }
 }
@@ -126,6 +138,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
   applyOrderings(state, dependencies);
+  if (dependencies) explainBlockedRecoveries(state, dependencies);
   scheduleStrayStops(state);
   const decisions = summarise(state);
   createNotifications(state);

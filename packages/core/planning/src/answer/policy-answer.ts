@@ -36,7 +36,7 @@ export interface PolicyAnswer {
   readonly uniqueInstances?: readonly string[];
   /** Moves and restarts that are postponed until nodes have been fenced, by resource. Default: none. */
   readonly postponed?: Readonly<Record<string, PostponedMove>>;
-  /** Why a healthy resource stays where it is, although it should move, stop or restart. Default: none. */
+  /** Why an active resource stays where it is, although it should move, stop or restart. Default: none. */
   readonly kept?: Readonly<Record<string, string>>;
   /** State of every instance of every primitive, as the policy engine determined it. */
   readonly instances: readonly InstanceState[];
@@ -145,8 +145,10 @@ function uniqueInstances({ state }: PolicyResult): string[] {
 }
 
 function keptInPlace({ state }: PolicyResult): Record<string, string> {
-  const kept = state.allResources.filter(({ isKept }) => isKept);
-  return Object.fromEntries(kept.map(({ configured, obstacle = '' }) => [configured.id, obstacle]));
+  const kept = state.allResources.filter(({ isKept, recoveryObstacle }) => isKept || recoveryObstacle);
+  return Object.fromEntries(
+    kept.map((each) => [each.configured.id, each.recoveryObstacle ?? each.obstacle ?? '']),
+  );
 }
 
 /** Returns the moves and restarts that wait for fencing. No other stop has a fencing action among its inputs. */

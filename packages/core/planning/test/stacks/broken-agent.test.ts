@@ -148,3 +148,35 @@ location first ip 100: n1\nlocation second ip 50: n3\ncolocation with inf: ip we
     expect(cluster.where('ip')).toEqual(['n2']);
   });
 });
+
+test('the status says why a crashed service waits for a dependent with a broken agent', () => {
+  const cluster = withBroken(SHOP, 'db');
+  cluster.crash('n1', 'disk');
+  cluster.run(8000);
+  expect(cluster.resource('disk')?.reason).toBe(
+    'it is left as it is, because db depends on it: it cannot be moved until its agent is repaired',
+  );
+});
+
+describe('a guest that was migrated to a node with a broken agent', () => {
+  function afterRestartOf(nodes: readonly string[], isReboot: boolean): StackCluster {
+    const cluster = new StackCluster(
+      `${monitored('vm', 'meta allow-migrate=true')}\nlocation home vm 100: n1`,
+    );
+    cluster.brokenAgents.add('n2 vm');
+    cluster.load('location home vm 100: n2', 5000);
+    expect([cluster.where('vm'), cluster.resource('vm')?.blocked]).toEqual([['n2'], true]);
+    for (const node of nodes) cluster.kill(node, isReboot || node !== 'n2');
+    for (const node of nodes) cluster.boot(node);
+    cluster.run(20_000);
+    return cluster;
+  }
+
+  test.each(['n2', 'n1 n2', 'n1 n2 n3'])('is recovered after a reboot of %s', (nodes) => {
+    expect(afterRestartOf(nodes.split(' '), true).where('vm')).toEqual([expect.stringMatching(/n[13]/)]);
+  });
+
+  test('is not started again if only the daemon of that node has restarted', () => {
+    expect(afterRestartOf(['n1', 'n2', 'n3'], false).where('vm')).toEqual(['n2']);
+  });
+});

@@ -193,3 +193,27 @@ test('services are restarted beside a node that was lost in maintenance', () => 
   cluster.run(10_000);
   expect([cluster.primaries('db'), cluster.where('web')]).toEqual([['n1'], ['n1']]);
 });
+
+describe('a crashed service whose colocated dependent cannot start before a lost node is fenced', () => {
+  function afterCrash(meta: string): StackCluster {
+    const cluster = new StackCluster(`${on('db', 'n3')}\n${on('address', 'n1', meta)}\n${monitored('app')}
+order after Mandatory: db app\ncolocation with inf: app address`);
+    cluster.loseUnfenced('n3');
+    cluster.load('location address-home address 100: n2', 5000);
+    expect(cluster.takeInterruptions()).toEqual([]);
+    cluster.crash('n1', 'address');
+    cluster.run(10_000);
+    return cluster;
+  }
+
+  test('is restarted in place, and moves after the fencing', () => {
+    const cluster = afterCrash('');
+    expect([cluster.where('address'), cluster.where('app')]).toEqual([['n1'], ['n1']]);
+    cluster.fenceWorks = true;
+    expect(cluster.run(120_000, () => cluster.where('app').join() === 'n2')).toBe(true);
+  });
+
+  test('still leaves a node from which its failure bans it', () => {
+    expect(afterCrash('meta migration-threshold=1').where('address')).toEqual(['n2']);
+  });
+});

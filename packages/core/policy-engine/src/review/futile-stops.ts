@@ -1,8 +1,10 @@
+import { INFINITY_SCORE } from '@holdfast/model';
 import type { Dependencies } from '../orderings/dependencies.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { parseRole, Role } from '../state/role.ts';
-import { keepInPlace, leaveUnplaced } from '../steps/obstacles.ts';
+import { adjustScore } from '../steps/locations.ts';
+import { DESCRIBED_SOURCE, keepInPlace, leaveUnplaced } from '../steps/obstacles.ts';
 import { dependentsOfEvicted, lacksTicket } from './lost-tickets.ts';
 import { isBlockedFrom, requires, willBePromoted, willRun } from './outcome.ts';
 
@@ -13,6 +15,7 @@ import { isBlockedFrom, requires, willBePromoted, willRun } from './outcome.ts';
  * 1. An instance whose start an obstacle blocks gets no node, so that nothing makes room for it.
  * 2. A healthy instance stays as it is if an instance that cannot stop relies on it.
  * 3. A healthy instance stays as it is if it relies on an obstacle, and would not come back after its stop.
+ * 4. A failed instance is recovered on its node, if it may be, when its move would strand such an instance.
  *
  * A stop goes ahead regardless if it is part of a recovery, of the loss of a ticket or of a shutdown.
  */
@@ -21,6 +24,7 @@ import { isBlockedFrom, requires, willBePromoted, willRun } from './outcome.ts';
 export interface FutileStops {
   readonly unplaced: ReadonlyMap<string, string>;
   readonly kept: ReadonlyMap<string, string>;
+  readonly recoveredInPlace: ReadonlyMap<string, string>;
 }
 
 export function hasObstacles({ allResources }: ClusterState): boolean {
@@ -28,11 +32,18 @@ export function hasObstacles({ allResources }: ClusterState): boolean {
 }
 
 /** Applies the findings of earlier plans. */
-export function avoidFutileStops(state: ClusterState, { unplaced, kept }: FutileStops): void {
-  if (unplaced.size + kept.size === 0) return;
+export function avoidFutileStops(
+  state: ClusterState,
+  { unplaced, kept, recoveredInPlace }: FutileStops,
+): void {
+  if (unplaced.size + kept.size + recoveredInPlace.size === 0) return;
   for (const instance of state.allResources) {
     const [hold, obstacle] = [unplaced.get(instance.id), kept.get(instance.id)];
     if (hold !== undefined) leaveUnplaced(state, instance, hold);
+    const need = recoveredInPlace.get(instance.id);
+    if (need !== undefined)
+      for (const node of instance.runningOn)
+        adjustScore(instance, node, INFINITY_SCORE, `${DESCRIBED_SOURCE}${need}`);
     if (obstacle === undefined) continue;
     keepInPlace(instance, obstacle);
     instance.isKept = true;
@@ -43,25 +54,26 @@ function isObstacle({ obstacle, startHold, promoteHold }: ResourceInstance): boo
   return (obstacle ?? startHold ?? promoteHold) !== undefined;
 }
 
-/** @param earlier the ids of the instances that earlier plans have left without a node */
+/** @param earlier what earlier plans have found */
 export function findFutileStops(
   state: ClusterState,
   dependencies: Dependencies,
-  earlier: ReadonlyMap<string, string>,
+  earlier: FutileStops,
 ): FutileStops {
   const instances = state.allResources.filter(({ isPrimitive }) => isPrimitive);
   const unplaced = new Map<string, string>();
   const kept = new Map<string, string>();
-  for (const instance of instances.filter((each) => !earlier.has(each.id) && waitsInVain(each))) {
+  const recoveredInPlace = new Map<string, string>();
+  for (const instance of instances.filter((each) => !earlier.unplaced.has(each.id) && waitsInVain(each))) {
     const cause = [...dependencies.closureOf([instance])].find(({ startHold }) => startHold !== undefined);
     if (cause) unplaced.set(instance.id, describe(instance, cause));
   }
   for (const [id, reason] of dependentsOfEvicted(instances.filter(isHealthy), dependencies))
-    if (!earlier.has(id)) unplaced.set(id, reason);
+    if (!earlier.unplaced.has(id)) unplaced.set(id, reason);
   const interrupted = instances.filter(
     (each) => isHealthy(each) && (requires(each, 'stop') || requires(each, 'demote')),
   );
-  if (unplaced.size > 0 || interrupted.length === 0) return { unplaced, kept };
+  if (unplaced.size > 0 || interrupted.length === 0) return { unplaced, kept, recoveredInPlace };
   const anchors = anchorsOf(instances, dependencies);
   for (const instance of interrupted) {
     const chain = [...dependencies.closureOf([instance])];
@@ -72,10 +84,14 @@ export function findFutileStops(
       .find((each) => anchors.has(each) && isHealthy(each) && isBlockedFrom(each, 'stop'));
     const cause = anchor ?? strandedBy(instance, chain, anchors, barrier);
     if (cause === undefined || mustStop(state, instance, chain, cause)) continue;
-    if ((anchor || !barrier) && chain.some(isRecovered)) continue;
-    kept.set(instance.id, anchor ? describeAnchor(anchor) : describe(instance, cause, barrier));
+    if (!((anchor || !barrier) && chain.some(isRecovered)))
+      kept.set(instance.id, anchor ? describeAnchor(anchor) : describe(instance, cause, barrier));
+    else
+      for (const { id } of chain.filter(isRecoveredElsewhere))
+        if (!earlier.recoveredInPlace.has(id))
+          recoveredInPlace.set(id, `${instance.configured.id} depends on it, and cannot follow`);
   }
-  return { unplaced, kept };
+  return { unplaced, kept, recoveredInPlace };
 }
 
 function isHealthy({ managed, failed, runningOn }: ResourceInstance): boolean {
@@ -165,6 +181,21 @@ function isRecovered(instance: ResourceInstance): boolean {
     managed &&
     (failed || runningOn.some(({ unclean }) => unclean) || (runningOn.length === 0 && willRun(instance)))
   );
+}
+
+function isRecoveredElsewhere(instance: ResourceInstance): boolean {
+  const { failed, managed, runningOn, assignedTo } = instance;
+  const isElsewhere = assignedTo !== undefined && !runningOn.includes(assignedTo);
+  return failed && managed && runningOn.length === 1 && isElsewhere && !instance.top(true).isCollective;
+}
+
+/** Records why a failed instance cannot be stopped, if that is because of a dependent. */
+export function explainBlockedRecoveries({ allResources }: ClusterState, dependencies: Dependencies): void {
+  const stuck = allResources.filter((each) => each.failed && each.managed && isBlockedFrom(each, 'stop'));
+  if (stuck.length === 0) return;
+  const instances = allResources.filter(({ isPrimitive }) => isPrimitive);
+  for (const [instance, anchor] of anchorsOf(instances, dependencies))
+    if (stuck.includes(instance)) instance.recoveryObstacle = describeAnchor(anchor);
 }
 
 function describe(instance: ResourceInstance, cause: ResourceInstance, barrier?: ResourceInstance): string {

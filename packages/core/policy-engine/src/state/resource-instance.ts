@@ -114,6 +114,8 @@ export class ResourceInstance {
   obstacle: string | undefined = undefined;
   /** Whether it is left alone only because its stop would be futile. */
   isKept = false;
+  /** Why a failed instance cannot be stopped for its recovery. */
+  recoveryObstacle: string | undefined = undefined;
   /** Why the instance may not start. */
   startHold: string | undefined = undefined;
   /** Why the instance may not be promoted. */
