@@ -71,7 +71,7 @@ export function withLastSeen(
   return resources.map(extended);
 }
 
-/** Adds the nodes out of contact that may run a resource according to the log. Unlike a report, it outlasts a restart. */
+/** Adds the nodes out of contact that may run a resource according to the log, which outlasts a restart. */
 export function withAbsentOwners(
   resources: readonly ResourceReport[],
   { nodes }: StatusReport,
