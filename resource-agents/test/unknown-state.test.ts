@@ -145,6 +145,36 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
     run('stop', 0);
   });
 
+  test.each([
+    ['blackhole 10.1.0.0/16 table 9', ''],
+    ['blackhole fd01::/64', ''],
+    ['', 'from 192.0.2.1 table 9 pref 70'],
+  ])('routes: a lost marker does not hide "%s%s"', (routes, rules) => {
+    const recurring = 'env OCF_RESKEY_CRM_meta_interval=10000';
+    const listed = () => inside('ip route show table all; ip rule').stdout;
+    const before = listed();
+    const run = resource('routes', { name: 'r', routes, rules });
+    run('start', 0);
+    inside(`rm ${directory}/routes-r.started`);
+    expect(run('monitor', 1, recurring)).toContain('may still exist');
+    for (const script of FAILURES) run('stop', 1, standIn('ip', script));
+    run('stop', 0);
+    expect(listed()).toBe(before);
+    run('monitor', 7, recurring);
+  });
+
+  test('routes: a resource that was never started stays stopped beside another, and leaves its routes', () => {
+    resource('routes', { name: 'other', routes: 'blackhole 10.2.0.0/16' })('start', 0);
+    const run = resource('routes', {
+      name: 'r',
+      routes: 'blackhole 10.1.0.0/16; nonsense; 10.3.0.1/16 dev lo',
+    });
+    run('monitor', 7);
+    run('monitor', 7, 'env OCF_RESKEY_CRM_meta_interval=10000 OCF_RESKEY_CRM_meta_role=Stopped');
+    run('stop', 0);
+    expect(inside('ip route').stdout).toContain('10.2.0.0/16');
+  });
+
   test('routes: the stop after a failed start succeeds', () => {
     const run = resource('routes', { name: 'r', routes: 'blackhole 10.1.0.0/16; nonsense; more nonsense' });
     for (const prefix of ['', NO_PROGRAMS]) {

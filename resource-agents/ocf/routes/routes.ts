@@ -1,11 +1,20 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type AgentContext, defineAgent, parameter, pathExists } from '@holdfast/agent-sdk';
+import {
+  type AgentContext,
+  AgentError,
+  defineAgent,
+  parameter,
+  pathExists,
+  unlessAbsent,
+} from '@holdfast/agent-sdk';
 import {
   addRouting,
   deleteRouting,
+  mayHaveRouting,
   parseRouting,
   routingParameters,
+  sweepRouting,
   validateRouting,
 } from '../../shared/network/routing.ts';
 import { recordHeld, writeRunFile } from '../../shared/processes/run-files.ts';
@@ -20,6 +29,9 @@ const PARAMETERS = {
 };
 
 type Context = AgentContext<typeof PARAMETERS>;
+
+/** The actions whose stop has succeeded. A listing cannot show that, because it includes other resources' entries. */
+const completedStops = new WeakSet<Context>();
 
 /** Resource agent that adds routes and routing rules. */
 export const routes = defineAgent({
@@ -40,7 +52,11 @@ export const routes = defineAgent({
   },
 
   async monitor(context) {
-    if (!pathExists(startedFile(context))) return 'stopped';
+    if (!pathExists(startedFile(context))) {
+      if (isPresumedActive(context) && (await mayHaveRouting(context, parseRouting(context.parameters))))
+        throw new AgentError(`${startedFile(context)} is missing, but the routes or rules may still exist`);
+      return 'stopped';
+    }
     if (context.intervalMs > 0) await addRouting(context, parseRouting(context.parameters));
     return 'running';
   },
@@ -55,12 +71,21 @@ export const routes = defineAgent({
   },
 
   async stop(context) {
-    const added = Number(readFileSync(startedFile(context), 'utf8') || Infinity);
-    await deleteRouting(context, parseRouting(context.parameters).slice(0, added));
+    const entries = parseRouting(context.parameters);
+    const added = unlessAbsent(() => readFileSync(startedFile(context), 'utf8'));
+    if (added === undefined) await sweepRouting(context, entries);
+    else await deleteRouting(context, entries.slice(0, Number(added || Infinity)));
     recordHeld(context.runFolder, context.parameters.name, false);
     rmSync(startedFile(context), { force: true });
+    completedStops.add(context);
   },
 });
+
+/** Returns true if the cluster takes the resource to be active here, so that a missing marker may have been lost. */
+function isPresumedActive(context: Context): boolean {
+  if (context.operation === 'stop') return !completedStops.has(context);
+  return context.intervalMs > 0 && context.meta('role')?.toLowerCase() !== 'stopped';
+}
 
 /** The file exists while the resource runs. After a failed start it holds the number of entries that were added. */
 function startedFile({ runFolder, parameters }: Context): string {

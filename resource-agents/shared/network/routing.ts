@@ -12,6 +12,8 @@ export interface RoutingEntry {
 const PROTOCOL = '199';
 /** The messages of `ip` for an entry that does not exist, or whose interface, table or next hop does not. */
 const GONE = /answers: No such|Cannot find device|does not exist/;
+/** The messages of `ip` for an entry that it or the kernel could never have accepted. */
+const INVALID = /^(Error: |Usage: |Command line is not complete|RTNETLINK answers: Invalid argument)/m;
 
 /** Returns the definitions of the parameters `routes` and `rules`. */
 export function routingParameters({ reloadable }: { readonly reloadable: boolean }) {
@@ -78,6 +80,34 @@ export async function deleteRouting(context: AgentContext, entries: readonly Rou
   const reversed = entries.toReversed();
   const failure = await change(context, reversed, () => 'del', GONE);
   if (failure !== undefined) throw routingError('delete', reversed, failure);
+}
+
+/** Deletes entries of which it is unknown whether they were ever added, or are even valid. @throws AgentError */
+export async function sweepRouting(context: AgentContext, entries: readonly RoutingEntry[]): Promise<void> {
+  for (const entry of entries.toReversed()) {
+    const failure = await change(context, [entry], () => 'del', GONE);
+    if (failure !== undefined && !INVALID.test(failure.stderr))
+      throw routingError('delete', [entry], failure);
+  }
+}
+
+/**
+ * Returns false if the kernel certainly has none of the entries. It lists them in a form of its own, so those of
+ * another resource count too. @throws AgentError
+ */
+export async function mayHaveRouting(
+  context: AgentContext,
+  entries: readonly RoutingEntry[],
+): Promise<boolean> {
+  for (const [flag, batches] of Map.groupBy(byFamily(entries), ({ flag }) => flag)) {
+    const has = (kind: string) =>
+      batches.some((batch) => batch.entries.some(({ object }) => object === kind));
+    const list = (words: string) => context.runChecked('ip', [flag, '-Numeric', ...words.split(' ')]);
+    if (has('route') && (await list(`route show table all protocol ${PROTOCOL}`)).trim() !== '') return true;
+    // `ip` ignores this filter for rules.
+    if (has('rule') && new RegExp(` proto ${PROTOCOL}\\b`).test(await list('rule show'))) return true;
+  }
+  return false;
 }
 
 /** Runs the commands in batches of one address family, because `ip` takes the family only for the whole process. */
