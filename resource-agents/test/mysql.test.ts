@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { executeAction, replication } from '@holdfast/agent-sdk';
 import { dataPositionFromText, dataPositionToText } from '@holdfast/model';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { countMissing, positionOf } from '../ocf/mysql/gtid-set.ts';
+import { countMissing, positionOf, unionOf } from '../ocf/mysql/gtid-set.ts';
 import {
   countErrant,
   lostCommits,
@@ -47,6 +47,12 @@ describe('GTID sets', () => {
   ])('%s compared with %s: %s', (one, other, relation) => {
     const published = dataPositionFromText(dataPositionToText(at(one))) ?? {};
     expect(replication.compareData(published, at(other))).toBe(relation);
+  });
+
+  test('are joined without filling a gap', () => {
+    expect(unionOf(['a:1-5:tag:1,b:1', 'a:6', 'a:3', 'a:8', 'c:1', ''])).toBe(
+      'a:1-6:8-8,a:tag:1-1,b:1-1,c:1-1',
+    );
   });
 
   test('with very many gaps are compared in linear time', () => {

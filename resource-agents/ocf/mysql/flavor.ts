@@ -10,6 +10,7 @@ import {
   lostCommits,
   mayBeErrant,
   positionAtPromotion,
+  positionWithEmpty,
   reconcileEmpty,
 } from './lineage.ts';
 import { persistedValue, removePersistedOverrides } from './persisted-settings.ts';
@@ -109,6 +110,7 @@ export const MYSQL: Flavor<MysqlState> = {
   countErrant,
   mayBeErrant,
   reconcileEmpty,
+  positionWithEmpty,
   lostCommits,
   planPromotion: (own, record) => ({
     serverId: FIRST_PRIMARY_ID + (record?.term ?? 0),

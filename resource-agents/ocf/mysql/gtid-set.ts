@@ -54,6 +54,20 @@ export function countMissing(
   return missing;
 }
 
+/** Joins GTID sets, and merges their adjacent intervals as the server does. */
+export function unionOf(texts: readonly string[]): string {
+  const streams = [...parse(texts.join(','))].map(([name, intervals]) => {
+    const merged: [bigint, bigint][] = [];
+    for (const [first, last] of intervals) {
+      const before = merged.at(-1);
+      if (!before || first > before[1] + 1n) merged.push([first, last]);
+      else if (last > before[1]) before[1] = last;
+    }
+    return [name.replace('.', ':'), ...merged.map((each) => each.join('-'))].join(':');
+  });
+  return streams.join(',');
+}
+
 /** Returns the UUID of the server that wrote a stream. */
 export function writerOf(stream: string): string {
   return stream.split('.', 1)[0] ?? '';

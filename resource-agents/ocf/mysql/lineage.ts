@@ -4,7 +4,7 @@ import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import type { Context, ServerPair } from '../../shared/mysql-family/flavor.ts';
 import { startServer, stopServer } from '../../shared/mysql-family/server.ts';
 import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
-import { countMissing, writerOf } from './gtid-set.ts';
+import { countMissing, positionOf, unionOf, writerOf } from './gtid-set.ts';
 import type { MysqlState } from './read-state.ts';
 
 /*
@@ -41,6 +41,11 @@ export async function reconcileEmpty(
       .query(statements.join('; '), COMMIT_MS)
       .catch((error: Error) => context.log('warn', error.message));
   return { ...pair, primary };
+}
+
+/** Returns the position that a server would have after `reconcileEmpty`. */
+export function positionWithEmpty({ gtid, uuid }: MysqlState, gtids: readonly string[]): DataPosition {
+  return positionOf(unionOf([gtid, ...gtids]), uuid);
 }
 
 /** Returns true if a replica has more than the primary has reported, apart from what the primary is writing. */

@@ -1,10 +1,11 @@
-import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { AgentError, replication } from '@holdfast/agent-sdk';
 import { hasProof, isProofValid } from './completeness.ts';
 import { isEmpty } from './data-directory.ts';
 import { filterReason, isReportedFiltered } from './filters.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import type { Instance } from './instance.ts';
 import { isVerified, mayUndo } from './lineage.ts';
+import { readLocalTransactions } from './local-transactions.ts';
 import { isReportedMissing } from './missing-files.ts';
 import { drainRelayLog, isCatchingUp, readReplicationState } from './replication-state.ts';
 import type { ReplicationState } from './server-state.ts';
@@ -98,6 +99,37 @@ export async function collectFinalPositions(
     }
   });
   return Promise.all(results);
+}
+
+/**
+ * Returns the final positions as if every replica had the others' local transactions that have changed no data, such as
+ * FLUSH PRIVILEGES. Only a primary can reconcile those, so they would otherwise keep the replicas diverged.
+ */
+export async function withEmptyTransactions(
+  context: Context,
+  { addresses }: Instance,
+  record: replication.ReplicationRecord,
+  {
+    reports,
+    states,
+  }: { readonly reports: CopyReport[]; readonly states: ReadonlyMap<string, ReplicationState> },
+): Promise<CopyReport[]> {
+  const { flavor } = context;
+  if (!flavor.positionWithEmpty) return reports;
+  const localOf = async (node: string) => {
+    if (node === context.nodeName) return readLocalTransactions(context);
+    const address = await addresses.of(node);
+    return address === undefined ? [] : readLocalTransactions(context, { node, address });
+  };
+  // The transactions of a replica that cannot be read still count.
+  const local = await Promise.all([...states.keys()].map((node) => localOf(node).catch(() => [])));
+  const empty = local.flat().flatMap(({ gtid, isEmpty }) => (isEmpty ? gtid : []));
+  return reports.map((report) => {
+    const state = states.get(report.node);
+    // A replica that lacks a recorded transaction may be an old copy, whatever that transaction has done.
+    if (!state || !report.position || replication.isOutdated(report.position, record)) return report;
+    return { ...report, position: flavor.positionWithEmpty?.(state, empty) ?? report.position };
+  });
 }
 
 /**

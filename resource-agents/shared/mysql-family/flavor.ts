@@ -117,6 +117,8 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
     pair: ServerPair<State>,
     gtids: readonly string[],
   ): Promise<ServerPair<State> | undefined>;
+  /** Returns the position that a server would have with such transactions of others, if it can add them at any time. */
+  positionWithEmpty?(own: State, gtids: readonly string[]): replication.DataPosition;
   /** Takes such transactions back without a primary, if the server can. Returns false if there are others. */
   undoEmpty?(context: Context, own: State, gtids: readonly string[]): Promise<boolean>;
   /**

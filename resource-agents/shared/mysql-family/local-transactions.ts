@@ -24,9 +24,16 @@ export interface LocalTransaction {
   isEmpty: boolean;
 }
 
-/** Reads the local transactions from the newest binary logs. A file that cannot be read in time contributes none. */
-export async function readLocalTransactions(context: Context): Promise<LocalTransaction[]> {
-  const sql = new Sql(context);
+/**
+ * Reads the local transactions from the newest binary logs. A file that cannot be read in time contributes none.
+ * @param other another node to read them from
+ */
+export async function readLocalTransactions(
+  context: Context,
+  other?: { readonly node: string; readonly address: string },
+): Promise<LocalTransaction[]> {
+  const sql = new Sql(context, other?.address);
+  const serverId = replicaServerId(other?.node ?? context.nodeName ?? '');
   const { args, env } = sql.connection;
   const found: LocalTransaction[] = [];
   const endMs = performance.now() + context.remainingMs / 2;
@@ -41,7 +48,7 @@ export async function readLocalTransactions(context: Context): Promise<LocalTran
       },
     );
     const [inFile, [code]] = await Promise.all([
-      localTransactionsIn(createInterface({ input: client.stdout }), replicaServerId(context.nodeName ?? '')),
+      localTransactionsIn(createInterface({ input: client.stdout }), serverId),
       once(client, 'close'),
     ]);
     if (code !== 0) break;

@@ -7,7 +7,7 @@ import { hasProof, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
 import { deferralOf } from './deferred-start.ts';
 import { filterFlags, logFilters } from './filters.ts';
-import { collectFinalPositions, RESERVE_MS } from './final-positions.ts';
+import { collectFinalPositions, RESERVE_MS, withEmptyTransactions } from './final-positions.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import type { Instance } from './instance.ts';
 import { rememberWritable } from './last-role.ts';
@@ -101,7 +101,13 @@ async function chooseAndCatchUp(
   const { board } = instance;
   const self = context.nodeName ?? '';
   const reports = await collectFinalPositions(context, instance, record, states);
-  const chosen = choosePrimary(context, record, reports, record ? [] : await board.expectedNodes(reports));
+  let chosen = choosePrimary(context, record, reports, record ? [] : await board.expectedNodes(reports));
+  if (record && chosen.kind === 'refused' && chosen.why === 'diverged')
+    chosen = choosePrimary(
+      context,
+      record,
+      await withEmptyTransactions(context, instance, record, { reports, states }),
+    );
   if (reports.some(({ node, applying }) => applying && node === self))
     return deferPromotion(board, 'this replica is still applying its relay log');
   if (chosen.kind === 'refused') {
