@@ -23,6 +23,6 @@ export {
 export { isDown, type UnitProperties } from './systemd/unit-properties.ts';
 export { readUnits, risksAmong, unitRisks } from './systemd/unit-risks.ts';
 export { servingUnits } from './systemd/unit-verdict.ts';
-export { workingPartNames } from './systemd/wrapper-unit.ts';
+export { workingParts } from './systemd/wrapper-unit.ts';
 export { LinuxWatchdog } from './watchdog/linux-watchdog.ts';
 export { NoWatchdog } from './watchdog/no-watchdog.ts';

@@ -4,7 +4,7 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { hasLoadedDropIn } from './drop-in.ts';
 import { parseUnits, showArguments, type UnitProperties } from './unit-properties.ts';
 import type { UnitTree } from './unit-verdict.ts';
-import { isTimer, partNames } from './wrapper-unit.ts';
+import { isTimer, isWrapper, partNames } from './wrapper-unit.ts';
 
 /** The pause between two queries doubles from the first value to the second. */
 const FIRST_PAUSE_MS = 25;
@@ -50,13 +50,19 @@ export class SystemctlSession {
     }
   }
 
-  /** Returns the present state of a unit and its parts. */
+  /** Returns the present state of a unit and its parts, including those of a part that is a wrapper. */
   async read(name: string): Promise<UnitTree> {
     const [unit] = (await this.#show([name])) as [UnitProperties];
-    const parts = partNames(unit);
-    const shown = parts.length === 0 ? [] : await this.#show(parts);
-    // What a timer starts may be a resource of its own.
-    return { unit, parts: isTimer(unit) ? shown.filter((each) => !hasLoadedDropIn(each)) : shown };
+    const parts: UnitProperties[] = [];
+    for (let unread = partNames(unit); unread.length > 0; ) {
+      const shown = await this.#show(unread);
+      // What a timer starts may be a resource of its own.
+      if (isTimer(unit)) return { unit, parts: shown.filter((each) => !hasLoadedDropIn(each)) };
+      parts.push(...shown);
+      const inner = new Set(shown.filter(isWrapper).flatMap(partNames));
+      unread = [...inner].filter((each) => each !== name && parts.every((part) => part.name !== each));
+    }
+    return { unit, parts };
   }
 
   async pause(obstacle: string, pauseMs = this.#pauseMs): Promise<void> {

@@ -18,7 +18,7 @@ import {
   verdictOf,
   watchedProcessOf,
 } from './unit-verdict.ts';
-import { isTimer, isWrapper, startedPartNames } from './wrapper-unit.ts';
+import { isTimer, isWrapper, workingParts } from './wrapper-unit.ts';
 
 export interface UnitOperation {
   readonly run: AgentRun;
@@ -66,7 +66,8 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
   let command = 'start';
   if (writeDropIn(unitDirectory, name)) {
     let tree = await session.read(name);
-    const written = isWrapper(tree.unit) ? startedPartNames(tree.unit) : [];
+    const known = new Map(tree.parts.map((each) => [each.name, each]));
+    const written = isWrapper(tree.unit) ? namesOf(workingParts(tree.unit, known)) : [];
     for (const part of written) writeDropIn(unitDirectory, part);
     if (written.length > 0) tree = await session.read(name);
     const controlled = [tree.unit, ...tree.parts.filter((each) => written.includes(each.name))];

@@ -2,7 +2,13 @@ import type { UnitRisk } from '@holdfast/model';
 import { type SystemctlQuery, showUnits } from './known-units.ts';
 import { unitOf } from './unit-name.ts';
 import { isDown, startedNames, type UnitProperties, unitsIn } from './unit-properties.ts';
-import { instancePattern, isWrapper, startedPartNames, workingPartNames } from './wrapper-unit.ts';
+import {
+  instancePattern,
+  isWrapper,
+  startedPartNames,
+  workingPartNames,
+  workingParts,
+} from './wrapper-unit.ts';
 
 type Units = ReadonlyMap<string, UnitProperties>;
 type Finding = Omit<UnitRisk, 'agent'>;
@@ -27,8 +33,13 @@ export async function readUnits(
   agents: readonly string[],
 ): Promise<Units | undefined> {
   const names = agents.flatMap((each) => unitOf(each) ?? []);
-  // The second step reaches the triggers of a wrapper's parts.
-  return withRelatives(query, await withRelatives(query, await showUnits(query, names)));
+  const countParts = (units: Units) =>
+    names.flatMap((name) => units.get(name) ?? []).flatMap((each) => workingParts(each, units)).length;
+  let units = await withRelatives(query, await showUnits(query, names));
+  // Each further step reaches the triggers of the parts that the last one has found, and their own parts.
+  for (let count = -1; units && count < countParts(units); units = await withRelatives(query, units))
+    count = countParts(units);
+  return units;
 }
 
 /** Like `unitRisks`, for units that have been read. */
@@ -63,18 +74,21 @@ async function withRelatives(query: SystemctlQuery, units: Units | undefined): P
 
 function findingsOf(unit: UnitProperties, units: Units): Finding[] {
   const lookUp = (names: readonly string[]) => names.flatMap((name) => units.get(name) ?? []);
-  const parts = isWrapper(unit) ? lookUp(startedPartNames(unit)) : [];
+  const parts = isWrapper(unit) ? workingParts(unit, units) : [];
+  const family = [unit, ...parts];
   const wrappers = lookUp(unitsIn(unit.PartOf)).filter((each) => startedNames(each).includes(unit.name));
   // Enabling a part may only have attached it to the wrapper.
-  const independent = parts.filter(({ WantedBy }) => unitsIn(WantedBy).some((name) => name !== unit.name));
+  const independent = parts.filter(({ WantedBy }) =>
+    unitsIn(WantedBy).some((name) => !family.some((each) => each.name === name && isWrapper(each))),
+  );
   const enabled = [unit, ...wrappers, ...independent].filter(isEnabled);
-  const isEmpty = isWrapper(unit) && parts.length === 0;
+  const empty = family.filter((each) => isWrapper(each) && startedPartNames(each).length === 0);
   return [
     ...enabled.map(({ name }): Finding => ({ kind: 'enabled', unit: name })),
-    ...[unit, ...parts].flatMap((service) =>
+    ...family.flatMap((service) =>
       lookUp(unitsIn(service.TriggeredBy)).flatMap((trigger) => triggerFinding(service, trigger) ?? []),
     ),
-    ...(isEmpty ? [{ kind: 'empty-wrapper', unit: instancePattern(unit) } as const] : []),
+    ...empty.map((each): Finding => ({ kind: 'empty-wrapper', unit: instancePattern(each) })),
   ];
 }
 

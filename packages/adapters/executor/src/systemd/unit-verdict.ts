@@ -1,7 +1,7 @@
 import { OCF } from '@holdfast/model';
 import { mainProcessOf, processesOf } from './control-group.ts';
 import { hasJob, isDown, isEnding, type UnitProperties } from './unit-properties.ts';
-import { instancePattern, isTimer, isWrapper, startedPartNames } from './wrapper-unit.ts';
+import { instancePattern, isTimer, isWrapper, partNames, startedPartNames } from './wrapper-unit.ts';
 
 /** A resource's unit with its parts. */
 export interface UnitTree {
@@ -22,13 +22,18 @@ export interface UnitVerdict {
 const RUNNING_STATES = ['active', 'reloading', 'refreshing', 'activating', 'deactivating'];
 const MAX_LISTED_PROCESSES = 5;
 
-/** Returns the units that provide the service: the unit itself, or the parts of a wrapper. */
+/** Returns the units that provide the service: the unit itself, or the innermost parts of a wrapper. */
 export function servingUnits({ unit, parts }: UnitTree): readonly UnitProperties[] {
   if (!isWrapper(unit)) return [unit];
   const started = startedPartNames(unit);
+  const names = started.length === 0 ? partNames(unit) : started;
+  const serving = parts
+    .filter(({ name }) => names.includes(name))
+    .flatMap((part) => servingUnits({ unit: part, parts: parts.filter((each) => each !== part) }));
   // An instance that was started by hand, or whose configuration has been removed since, is still the service.
-  if (started.length === 0) return parts.filter((each) => !isStopped(each));
-  return parts.filter((each) => started.includes(each.name) && !isOptional(each));
+  return [...new Set(serving)].filter((each) =>
+    started.length === 0 ? !isStopped(each) : !isOptional(each),
+  );
 }
 
 /** Judges a resource: it runs if all of its serving units run, and has stopped if all have stopped. */

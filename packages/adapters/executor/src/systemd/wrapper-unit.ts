@@ -47,3 +47,18 @@ export function workingPartNames(unit: UnitProperties): string[] {
   if (isTimer(unit)) return partNames(unit);
   return isWrapper(unit) ? startedPartNames(unit) : [];
 }
+
+/** Returns those of the known units that do a unit's work, including the parts of a wrapper inside a wrapper. */
+export function workingParts(
+  unit: UnitProperties,
+  known: ReadonlyMap<string, UnitProperties>,
+): UnitProperties[] {
+  const names = new Set(workingPartNames(unit));
+  // The loop also visits the names that it adds, each once, so it ends although units may be parts of each other.
+  for (const name of isTimer(unit) ? [] : names) {
+    const part = known.get(name);
+    if (part && isWrapper(part)) for (const inner of startedPartNames(part)) names.add(inner);
+  }
+  names.delete(unit.name);
+  return [...names].flatMap((name) => known.get(name) ?? []);
+}

@@ -130,3 +130,20 @@ test('a unit with a command of its own does not fail with a part, but its stop w
     exitReason: 'stop did not finish within 3000 ms: a.service is still deactivating',
   });
 });
+
+test.each([
+  ['monitor', 'ActiveState=active', 'ActiveState=active', { rcCode: OCF.ok }],
+  ['monitor', 'ActiveState=active', 'ActiveState=failed', { rcCode: OCF.error }],
+  ['start', 'ActiveState=active', 'ActiveState=failed', { rcCode: OCF.error }],
+  ['stop', 'ActiveState=inactive', 'ActiveState=inactive', { rcCode: OCF.ok }],
+  ['stop', 'ActiveState=inactive', 'ActiveState=deactivating', { opStatus: OP_STATUS.timeout }],
+])('a %s follows a wrapper inside a wrapper to parts with %s and %s', async (operation, a, b, result) => {
+  const wrapper = WRAPPER.replace('ActiveState=active', a);
+  show('stack', `${wrapper},Wants=db.service,ConsistsOf=db.service`);
+  // systemd allows units to be parts of each other.
+  show('db', `${wrapper},${PARTS.replaceAll('=', '=stack.service ')}`);
+  show('a', a);
+  show('b', b);
+  const timeoutMs = 'opStatus' in result ? 1000 : 10_000;
+  expect(await host.run('systemd:stack', operation, { timeoutMs })).toMatchObject(result);
+});

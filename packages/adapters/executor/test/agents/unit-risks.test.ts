@@ -78,3 +78,14 @@ test('a unit that runs nothing is an empty wrapper only if it has a template', a
   writeFileSync(join(directory, 'db@.service'), '');
   expect(await risksOf('systemd:db', units)).toEqual(['empty-wrapper db@INSTANCE']);
 });
+
+test('the parts of a wrapper inside a wrapper are risks for the outer one', async () => {
+  const units = {
+    'shop.target': 'Wants=db.service,ConsistsOf=db.service',
+    'db.service': `${WRAPPER},Wants=db@a.service db@b.service,ConsistsOf=db@a.service db@b.service`,
+    'db@a.service': 'UnitFileState=enabled,WantedBy=db.service,TriggeredBy=db.socket',
+    'db@b.service': 'UnitFileState=enabled,WantedBy=db.service multi-user.target',
+    'db.socket': 'UnitFileState=enabled',
+  };
+  expect(await risksOf('systemd:shop.target', units)).toEqual(['enabled db@b.service', 'trigger db.socket']);
+});

@@ -9,7 +9,7 @@ import {
   servingUnits,
   type UnitProperties,
   unitOf,
-  workingPartNames,
+  workingParts,
 } from '@holdfast/executor';
 import { type Configuration, describeUnitRisk, namedAgents, type UnitRisk } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
@@ -94,7 +94,7 @@ export class UnitWatcher implements Observer {
   /** Returns the unit of an agent and then the units that do its work, as last read. Empty if it has not been read. */
   unitsOf(agent: string): UnitProperties[] {
     const unit = this.#units.get(unitOf(agent) ?? '');
-    return unit ? [unit, ...workingPartNames(unit).flatMap((name) => this.#units.get(name) ?? [])] : [];
+    return unit ? [unit, ...workingParts(unit, this.#units)] : [];
   }
 
   /** Asks systemd about the units of these agents. Returns false if it does not answer. */
