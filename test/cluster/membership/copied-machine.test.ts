@@ -2,7 +2,7 @@
 // @module-tag exclusive
 
 import { randomUUID } from 'node:crypto';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -117,6 +117,22 @@ describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
     expect(readFileSync(again.logFile, 'utf8')).toMatch(/no longer node n2: root on n1 removed it at 20/);
     daemons.set('n2', await admit('n2'));
   });
+
+  test('a copy on other hardware exits if no other node answers', async () => {
+    const { folder } = first();
+    await first().signal('SIGKILL');
+    const original = start('n1', { folder, within: onHardware('original') });
+    const record = join(folder, 'state', 'hardware-uuid');
+    await until(
+      'its record',
+      40_000,
+      () => existsSync(record) && readFileSync(record, 'utf8') === 'original\n',
+    );
+    for (const daemon of started) await daemon.signal('SIGKILL');
+    const copy = start('n1', { folder: original.folder, within: onHardware('copy') });
+    expect(await exitCodeOf(copy)).toBe('1');
+    expect(readFileSync(copy.logFile, 'utf8')).toMatch(/"code":"MEMBER_MOVED"/);
+  });
 });
 
 /** Returns a command prefix that runs a daemon with a different boot ID. */
@@ -125,6 +141,13 @@ function anotherBoot(directory: string): readonly string[] {
   writeFileSync(file, `${randomUUID()}\n`);
   const script = 'mount --bind "$0" /proc/sys/kernel/random/boot_id && exec "$@"';
   return ['unshare', '--mount', 'sh', '-c', script, file];
+}
+
+/** Returns a command prefix that runs a daemon with this SMBIOS UUID. */
+function onHardware(uuid: string): readonly string[] {
+  const script = `mount -t tmpfs none /sys/class && mkdir -p /sys/class/dmi/id &&
+    echo "$0" > /sys/class/dmi/id/product_uuid && exec "$@"`;
+  return ['unshare', '--mount', 'sh', '-c', script, uuid];
 }
 
 function linesOf(daemon: UnitDaemon): number {

@@ -146,3 +146,11 @@ test('a partitioned node does not report on the resources of other nodes', () =>
   expect(byNode.filter((line) => /no resources|Not known to be running/.test(line))).toEqual([]);
   expect(byNode).toContain('  * Not running on n1:');
 });
+
+test('fencing whose only device is disabled is called that', () => {
+  const power = { ...resource, id: 'power', parents: [], agent: 'stonith:fence_ipmilan', nodes: [] };
+  const resources = [{ ...power, role: 'Stopped' as const, disabled: true }];
+  const fencing = { configured: false, unsafe: false, pending: [], history: [] };
+  const lines = formatStatus({ ...STATUS, resources, fencing }, { paint: paint(false), nowMs: 0 });
+  expect(lines.join('\n')).toContain('State: DISABLED (power)');
+});

@@ -357,3 +357,12 @@ describe('cluster check', () => {
     expect(textsOf(all, 'agents')).toEqual(['problem: ocf:x:y is not installed on a and b']);
   });
 });
+
+test('a disabled fence device is named with the command that enables it', () => {
+  const base = statusOf([LINK, LINK], { configured: false });
+  const resources = base.resources.map((each) => ({ ...each, role: 'Stopped' as const, disabled: true }));
+  const findings = checkCluster({ status: { ...base, resources }, machines: { machines: [], unheard: [] } });
+  expect(findings.find(({ text }) => text.startsWith('disabled (power)'))).toMatchObject({
+    action: 'holdfast resource start power',
+  });
+});

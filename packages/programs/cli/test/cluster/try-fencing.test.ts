@@ -120,3 +120,17 @@ test('passes on an error from the cluster unchanged', async () => {
   const client = fakeClient([status()], () => Promise.reject(refused));
   await expect(followFencing(client, b, { log: () => undefined })).rejects.toBe(refused);
 });
+
+test.each([
+  ['online', false],
+  ['lost', true],
+])(
+  'a failure under the next leader, for a node that is %s, suggests a confirmation: %s',
+  async (state, isSuggested) => {
+    const seen = [status({ state }), status({ state, leader: 'c', ended: 'failed' })];
+    const error = await followFencing(fakeClient(seen, lost), b, { log: () => undefined }).catch(
+      (each) => each,
+    );
+    expect([error.code, error.action.includes('node confirm')]).toEqual(['FENCING_FAILED', isSuggested]);
+  },
+);
