@@ -41,11 +41,14 @@ const ALL_WORKLOADS = Object.keys(WORKLOADS) as Workload[];
 const workloads =
   positionals.length > 0 ? positionals.map((name) => oneOf(ALL_WORKLOADS, name)) : ALL_WORKLOADS;
 const kinds = flags.kind?.map((name) => oneOf(KINDS, name)) ?? KINDS;
-const only = flags.only && oneOf(['holdfast', 'peer'], flags.only);
+const only = flags.only && oneOf(['holdfast', 'peer', 'tuned'], flags.only);
 if (![...flags.seed, flags.together].every((each) => /^[1-9]\d{0,8}$/.test(each)))
   refuse('--seed and --together must be positive integers');
-if (flags.publish && (flags.seed.length > 1 || flags.kind || only || positionals.length > 0))
-  refuse('--publish needs one seed, with all workloads, products and events');
+if (
+  flags.publish &&
+  (flags.seed.length > 1 || flags.kind || (only && only !== 'tuned') || positionals.length > 0)
+)
+  refuse('--publish needs one seed, with all workloads and events, and with both Holdfast and its peers');
 const reason = installedMachinesSkipReason() ?? bmcSkipReason();
 if (reason) refuse(`cannot run the benchmark: ${reason}`);
 
@@ -55,10 +58,15 @@ const versions = await prepareRoot();
 mkdirSync(flags.out, { recursive: true });
 enterPrivateNetwork();
 
+function isSelected(name: string): boolean {
+  if (name === 'Holdfast') return only !== 'peer';
+  return only === 'tuned' ? name.startsWith('tuned') : only !== 'holdfast';
+}
+
 const jobs = flags.seed.flatMap((seed) =>
   workloads.flatMap((workload) =>
     Object.entries(WORKLOADS[workload].products)
-      .filter(([name]) => !only || (name === 'Holdfast') === (only === 'holdfast'))
+      .filter(([name]) => isSelected(name))
       .map(([name, product]) => ({
         product,
         run: { seed: Number(seed), workload, name, outcomes: [] } as Run,
@@ -136,7 +144,7 @@ writeFileSync(join(flags.out, 'results.json'), `${JSON.stringify(runs, null, 1)}
 writeFileSync(join(flags.out, 'tables.md'), tables);
 if (!process.exitCode) writeFileSync(join(flags.out, 'downtime.svg'), chartOf(runs));
 const busyPercent = Math.round((100 * (busyMs - busyBeforeMs)) / (totalMs - totalBeforeMs));
-const conditions = `The run had \`--seed ${flags.seed.join(' --seed ')} --together ${flags.together}\`, \
+const conditions = `The run had \`--seed ${flags.seed.join(' --seed ')} --together ${flags.together}${only ? ` --only ${only}` : ''}\`, \
 and kept the ${cpus().length} cores ${busyPercent} % busy.\nThe hosts had ${versions}.\n`;
 console.log(`${tables}\n${conditions}`);
 if (flags.publish && !process.exitCode) {

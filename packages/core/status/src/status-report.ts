@@ -85,7 +85,9 @@ function outline(
   const { voters, object } = consensus.members.members;
   const isHere = (name: string) => isVotePresent(context, name);
   const waits = context.waits.reports();
-  const longest = longestFailover(context);
+  const quorate = consensus.leader !== undefined && isMajority(voters, isHere);
+  // The figure is a promise, which does not hold where nothing would fail over.
+  const longest = quorate && !replica.facts.value('maintenance-mode') ? longestFailover(context) : undefined;
   const failover = longest && !losses?.isAnyUnfenceable() ? longest : undefined;
   return {
     cluster: {
@@ -96,7 +98,7 @@ function outline(
     answeredBy: options.name,
     leader: consensus.leader ?? null,
     term: consensus.term,
-    quorate: consensus.leader !== undefined && isMajority(voters, isHere),
+    quorate,
     votes: {
       total: voters.length,
       present: countVoters(voters, isHere),

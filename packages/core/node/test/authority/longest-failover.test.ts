@@ -23,3 +23,14 @@ test('three nodes wait only for the delay of the device', () => {
 test('no time is stated if a node cannot be fenced', () => {
   expect(failoverOf(new CrmCluster(`${FENCING} pcmk_host_list="n1 n2"`))).toBeUndefined();
 });
+
+test('no time is stated in maintenance or without quorum, because nothing would fail over', () => {
+  const cluster = new CrmCluster(DEVICE);
+  cluster.maintenance(true);
+  expect(failoverOf(cluster)).toBeUndefined();
+  cluster.maintenance(false);
+  expect(failoverOf(cluster)).toBeDefined();
+  for (const name of ['n2', 'n3']) cluster.kill(name, true);
+  cluster.run(10_000);
+  expect(cluster.host('n1').node?.status()?.timing).not.toHaveProperty('longestFailover');
+});
