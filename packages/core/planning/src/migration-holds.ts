@@ -19,6 +19,7 @@ export interface FailedMigration {
   /** Whether the log shows that no target has anything of the instance. */
   readonly isDecided: boolean;
   readonly isSourceLeaving: boolean;
+  readonly prefersAvailability: boolean;
 }
 
 /**
@@ -116,7 +117,7 @@ export class MigrationHolds {
   }
 
   #findFailures(): FailedMigration[] {
-    const { state } = this.#context.replica;
+    const { state, facts } = this.#context.replica;
     const open = new Map(openMigrations(state));
     return [...this.#attempts(state.holders.keys())]
       .filter(({ progress }) => progress === 'stayed')
@@ -127,6 +128,7 @@ export class MigrationHolds {
         key,
         isDecided: !open.has(instance),
         isSourceLeaving: state.members.get(source)?.leaving === true,
+        prefersAvailability: facts.prefersAvailability(instance),
       }));
   }
 
@@ -154,7 +156,10 @@ export function againstRepeating(failures: Iterable<FailedMigration>): NodeRestr
   }));
 }
 
-/** A host that shuts down would take the instance with it, so the instance is stopped and started elsewhere. */
-function movesCold({ isDecided, isSourceLeaving }: FailedMigration): boolean {
-  return isDecided && isSourceLeaving;
+/**
+ * Returns true if the instance is stopped and started elsewhere instead. A host that shuts down would take it with it,
+ * and a resource that prefers availability may have to leave a service that has failed.
+ */
+function movesCold({ isDecided, isSourceLeaving, prefersAvailability }: FailedMigration): boolean {
+  return isDecided && (isSourceLeaving || prefersAvailability);
 }

@@ -81,8 +81,17 @@ describe.each(PAIR)('an address that migrates from %s', (from) => {
     expect(cluster.timeUntil('vip', [to])).toBeLessThan(2000);
   });
 
+  test.each([`${from} migrate_to`, `${to} migrate_from`])('is stopped and started if %s fails', (step) => {
+    const cluster = holding(from);
+    cluster.slow.clear();
+    cluster.faults.set(`${step} vip`, 1);
+    cluster.load(standby, 0);
+    expect(cluster.timeUntil('vip', [to])).toBeLessThan(1000);
+  });
+
   test('leaves a server that has crashed, although its migration fails', () => {
     const cluster = holding(from);
+    cluster.slow.clear();
     cluster.faults.set(`${from} migrate_to vip`, 1);
     cluster.faults.set(`${from} monitor web`, 7);
     expect(cluster.timeUntil('vip', [to])).toBeLessThan(3000);
