@@ -1,5 +1,5 @@
 // Takes routers with many addresses through the same events under Holdfast and keepalived, and prints the comparison.
-// ../README.md describes the method and the options.
+// README.md describes the method and the options.
 import { parseArgs } from 'node:util';
 import { enterPrivateNetwork } from '../../harness/private-network.ts';
 import { productSkipReason } from '../../harness/products/products.ts';

@@ -1,5 +1,5 @@
 // Takes a pair of Holdfast nodes and a pair of keepalived nodes through the same events, and prints the comparison.
-// ../README.md describes the method and the options.
+// README.md describes the method and the options.
 import { parseArgs } from 'node:util';
 import { enterPrivateNetwork } from '../../harness/private-network.ts';
 import { productSkipReason } from '../../harness/products/products.ts';
