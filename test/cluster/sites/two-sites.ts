@@ -92,12 +92,12 @@ export class TwoSites extends SystemdCluster {
 
   /**
    * Runs the commands of a section of the guide, and returns their output.
-   * @param aliases the hosts for further words at the beginning of a line, or other hosts for `east` and `west`
+   * @param aliases the hosts for further prompts, or other hosts for `east` and `west`
    */
   async follow(title: string, aliases: Readonly<Record<string, SystemdContainer>> = {}): Promise<string> {
     const guide = readFileSync(join(ROOT, 'docs/sites.md'), 'utf8');
     const section = guide.split(/^#+ /m).find((each) => each.startsWith(`${title}\n`)) ?? '';
-    const lines = [...withTestAddresses(section).matchAll(/^ {4}(\w+) +(\S.*)$/gm)];
+    const lines = [...withTestAddresses(section).matchAll(/^(\w+)# (\S.*)$/gm)];
     if (lines.length === 0) throw new Error(`the guide has no commands under "${title}"`);
     let output = '';
     for (const [, where = '', line = ''] of lines) {
