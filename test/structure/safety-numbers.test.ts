@@ -4,13 +4,14 @@ import { expect, test } from 'vitest';
 import { PACKAGES } from '../../scripts/packages.mjs';
 import { manualPages, ROOT, sourceFiles } from './source-files.ts';
 
-const PAGE = 'docs/safety.md';
+const RULES_PAGE = readFileSync(join(ROOT, 'docs/safety.md'), 'utf8');
+const INVARIANTS_PAGE = readFileSync(join(ROOT, 'docs/internals/invariants.md'), 'utf8');
 /** Matches `rule 7`, `rules 11, 17` and `rules 4 and 13`. */
 const RULES = /\b[Rr]ules? (\d+(?:(?:, | and |, and | or | to )\d+)*)\b/g;
 /** Matches invariants such as S1 and L4. */
 const CHECKS = /\b([SL][1-9]\d?)\b/g;
 
-/** Returns the rules and invariants that a text cites, spelled as in docs/safety.md: `7`, `S4`. */
+/** Returns the rules and invariants that a text cites, spelled as on those pages: `7`, `S4`. */
 function cited(text: string): string[] {
   // A comment may break the line between the word and its number.
   const flat = text.replace(/\n\s*(?:\*|\/\/)?\s*/g, ' ');
@@ -18,11 +19,11 @@ function cited(text: string): string[] {
   return [...rules, ...[...flat.matchAll(CHECKS)].map((match) => match[1] ?? '')];
 }
 
-test('every rule and invariant that is cited is defined in docs/safety.md', () => {
-  const page = readFileSync(join(ROOT, PAGE), 'utf8');
-  const defined = new Set(
-    [...page.matchAll(/^(?:\*\*(\d+)\.|\| ([SL]\d+) \|)/gm)].map(([, rule, check]) => rule ?? check),
-  );
+const definedRules = () => [...RULES_PAGE.matchAll(/^\*\*(\d+)\./gm)].map(([, rule]) => rule);
+
+test('every rule and invariant that is cited is defined', () => {
+  const invariants = [...INVARIANTS_PAGE.matchAll(/^\| ([SL]\d+) \|/gm)].map(([, check]) => check);
+  const defined = new Set([...definedRules(), ...invariants]);
   expect(defined.size).toBeGreaterThan(30);
   const documents = [
     'README.md',
@@ -40,11 +41,9 @@ test('every rule and invariant that is cited is defined in docs/safety.md', () =
   expect(unknown).toEqual([]);
 });
 
-test('docs/safety.md names an existing directory for every rule', () => {
-  const page = readFileSync(join(ROOT, PAGE), 'utf8');
-  const rules = [...page.matchAll(/^\*\*(\d+)\./gm)].map(([, rule]) => rule);
-  const rows = [...page.matchAll(/^\| (\d[\d, ]*) \| .* \| `(.*)` \|$/gm)];
-  expect(rows.flatMap(([, numbers = '']) => numbers.split(', ')).sort()).toEqual(rules.sort());
+test('docs/internals/invariants.md names an existing directory for every rule', () => {
+  const rows = [...INVARIANTS_PAGE.matchAll(/^\| (\d[\d, ]*) \| .* \| `(.*)` \|$/gm)];
+  expect(rows.flatMap(([, numbers = '']) => numbers.split(', ')).sort()).toEqual(definedRules().sort());
   const directories = rows.flatMap(([, , names = '']) => names.split('`, `'));
   expect(directories.filter((name) => !existsSync(join(ROOT, 'packages', name)))).toEqual([]);
 });
