@@ -1,6 +1,7 @@
-// Collects the pages of the site: docs/, and every file of the repository that a page links to.
+// Collects the pages of the site: the README, docs/, and every file of the repository that a page links to.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { homePageOf } from './home-page.mjs';
 
 /** Code, which is skipped, or a relative link or image. */
 const CODE_OR_LINK =
@@ -25,6 +26,7 @@ export function collectPages(root) {
   const own = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' });
   // Iterating over a `Set` also visits the paths that are added meanwhile.
   const paths = new Set(own.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`));
+  paths.add('README.md');
   for (const path of paths) {
     if (ASSET.test(path)) {
       files.set(`public/${sitePath(path)}`, readFileSync(join(root, path)));
@@ -40,6 +42,7 @@ export function collectPages(root) {
       paths.add(linked);
       return `${image}[${words}](/${sitePath(linked)}${anchor})`;
     });
+    if (path === 'README.md') files.set('index.md', homePageOf(text));
     const isSearched = SEARCHED.test(path) && path.endsWith('.md');
     files.set(sitePath(path), `${isSearched ? '' : '---\nsearch: false\n---\n\n'}${text}`);
   }
@@ -52,6 +55,8 @@ export function collectPages(root) {
  * @param {string} path
  */
 export function sitePath(path) {
+  // The name index.md is taken by the home page.
+  if (path === 'docs/index.md') return 'manual.md';
   const placed = path.startsWith('docs/') ? path.slice('docs/'.length) : `repository/${path}`;
   const inSite = placed.replace(/(^|\/)\./g, '$1dot-');
   if (inSite.endsWith('.md') || ASSET.test(inSite)) return inSite;

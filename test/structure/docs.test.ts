@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { STATEMENT_HELP } from '../../packages/programs/cli/src/help/statement-help.ts';
 import { withAttributes } from './attribute-reference.ts';
-import { cliText, errorsText, exampleText, loadCommands, synopsis } from './generated-docs.ts';
+import { commandRuns } from './command-output.ts';
+import { cliPages, errorsText, exampleText, loadCommands, synopsis } from './generated-docs.ts';
 import { openApiText } from './openapi-document.ts';
 import { withShellHelp } from './shell-reference.ts';
-import { ROOT } from './source-files.ts';
+import { manualPages, ROOT } from './source-files.ts';
 
 /** Compares a document with its expected content. With HOLDFAST_REWRITE=1, writes it first. */
 function compare(path: string, wanted: string): void {
@@ -21,10 +22,13 @@ describe('generated documents', () => {
     compare('docs/reference/errors.md', errorsText());
   });
 
-  it('docs/reference/cli.md lists every command with its arguments and flags', async () => {
+  it('the command reference lists every command with its arguments and flags', async () => {
     const commands = await loadCommands();
     expect(commands.size).toBeGreaterThan(20);
-    compare('docs/reference/cli.md', cliText(commands));
+    const pages = cliPages(commands, await commandRuns());
+    for (const [path, text] of pages) compare(path, text);
+    const existing = manualPages().filter((page) => page.startsWith('reference/cli/'));
+    expect(existing.filter((page) => !pages.has(`docs/${page}`))).toEqual([]);
   });
 
   it.each(['meta-attributes', 'operation-attributes', 'constraints'])(

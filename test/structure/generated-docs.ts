@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { CATALOGUE, type CatalogueEntry, EXIT, formatDuration } from '@holdfast/model';
 import { groupByTask } from '../../packages/programs/cli/src/help/command-tasks.ts';
+import type { GuideStep } from '../harness/guide-steps.ts';
 import { ROOT } from './source-files.ts';
 
 /** Generates the content of docs/reference/errors.md from the error catalogue. */
@@ -76,18 +77,74 @@ export async function loadCommands(): Promise<Map<string, CommandClass>> {
   return found;
 }
 
-/** Generates the content of docs/reference/cli.md: every command with its arguments and flags. */
-export function cliText(commands: ReadonlyMap<string, CommandClass>): string {
-  const shown = [...commands].filter(([, { hidden }]) => !hidden);
-  const link = (name: string) => `[${name}](#${name.replaceAll(' ', '-')})`;
-  const list = groupByTask(shown.map(([name]) => name)).map(
-    ([task, names]) => `- **${task}**: ${names.map(link).join(', ')}`,
-  );
-  const blocks = shown.map(([name, command]) => commandText(name, command));
+/** The pages in docs/reference/cli, each with its title and the first words of its commands. */
+const GROUPS: Readonly<Record<string, readonly [title: string, ...words: string[]]>> = {
+  status: ['Status commands', 'status', 'metrics', 'pool'],
+  cluster: ['Cluster commands', 'cluster', 'maintenance', 'ticket'],
+  node: ['Node commands', 'node'],
+  resource: ['Resource commands', 'resource'],
+  configure: ['Configuration commands', 'configure', 'example', 'shell', 'simulate', 'verify'],
+  db: ['Database commands', 'db'],
+  history: ['History commands', 'history', 'audit', 'report'],
+  alert: ['Alert commands', 'alert'],
+  dashboard: ['Dashboard commands', 'dashboard'],
+  drill: ['Drill commands', 'drill'],
+  agent: ['Agent commands', 'agent'],
+  import: ['Import and compatibility commands', 'import', 'crm', 'pcs', 'tool'],
+  other: ['Other commands', 'dev', 'help'],
+};
+
+/** Generates the command reference, by path: the overview, and a page for each group of commands. */
+export function cliPages(
+  commands: ReadonlyMap<string, CommandClass>,
+  runs: readonly GuideStep[],
+): Map<string, string> {
+  const shown = new Map([...commands].filter(([, { hidden }]) => !hidden));
+  const names = [...shown.keys()].sort();
+  // `history incident` follows `history`, and is the better match.
+  const nameOf = ({ command }: GuideStep) => names.findLast((name) => `${command} `.startsWith(`holdfast ${name} `));
+  const pages = new Map([['docs/reference/cli.md', overviewText(names)]]);
+  for (const [group, [title, ...words]] of Object.entries(GROUPS)) {
+    const own = words.flatMap((word) => names.filter((name) => firstWord(name) === word));
+    const rows = own.map((name) => `| [${name}](#${anchorOf(name)}) | ${shown.get(name)?.summary} |`);
+    const parts = [
+      `# ${title}\n`,
+      'The [overview](../cli.md) explains the notation, and the flags that every command accepts.\n',
+      `| Command | Purpose |\n|---|---|\n${rows.join('\n')}\n`,
+      ...own.map((name) => commandText(name, shown.get(name) ?? {}, runs.filter((run) => nameOf(run) === name))),
+    ];
+    pages.set(`docs/reference/cli/${group}.md`, parts.join('\n'));
+  }
+  return pages;
+}
+
+function firstWord(name: string): string {
+  return name.replace(/ .*/, '');
+}
+
+function anchorOf(name: string): string {
+  return name.replaceAll(' ', '-');
+}
+
+function linkTo(name: string): string {
+  const [group] = Object.entries(GROUPS).find(([, [, ...words]]) => words.includes(firstWord(name))) ?? [];
+  if (group === undefined) throw new Error(`add "${firstWord(name)}" to a page in GROUPS`);
+  return `[${name}](cli/${group}.md#${anchorOf(name)})`;
+}
+
+function overviewText(names: readonly string[]): string {
+  const list = groupByTask(names).map(([task, own]) => `- **${task}**: ${own.map(linkTo).join(', ')}`);
   return `# Commands
 
-Run a command as \`holdfast COMMAND\`. The programs \`crm\` and \`pcs\` are the same tool with the syntax of crmsh and pcs. Every command
-accepts these flags:
+Run a command as \`holdfast COMMAND\`. The programs \`crm\` and \`pcs\` are the same tool with the syntax of crmsh and pcs.
+
+## Commands by task
+
+${list.join('\n')}
+
+## Global flags
+
+Every command accepts these flags:
 
 - \`--json\`: Print the result or the error as JSON.
 - \`--socket PATH\`: The control socket of the daemon (env: \`HOLDFAST_SOCKET\`). In a directory with a running
@@ -96,15 +153,17 @@ accepts these flags:
 - \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
 - \`--timeout DURATION\`: How long to wait for a response.
 
+## Notation and exit codes
+
 A synopsis shows the arguments and the required flags. \`[ ]\` encloses an optional part, and \`|\` separates alternatives. A
 \`DURATION\` takes a unit: \`500ms\`, \`90s\`, \`30m\`, \`2h\` or \`7d\`. \`--for\` says how long a change lasts, and \`--valid-for\` how long a
 token does. \`--wait\` waits for the result of a command, whereas \`--timeout\` limits each request to the daemon.
 
+In an example with output, the prompt names the node on which the command runs, and \`...\` stands for omitted lines.
+
 The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others.
 
-${list.join('\n')}
-
-## changes
+## Changes
 
 Most commands that change where or whether resources run accept the flags below, and say so in their sections.
 The others, such as \`ticket\` and \`cluster remove\`, accept only the flags that their sections list.
@@ -116,15 +175,15 @@ The others, such as \`ticket\` and \`cluster remove\`, accept only the flags tha
 - \`--force\`: For configuration changes. Turn the errors of agent validation, such as an unknown parameter, into warnings.
 - \`--wait [DURATION]\`: Wait for the result, by default for 10 minutes. The command exits with 1 as soon as the result has become
   impossible, and with 124 when the time is over. \`--no-wait\` keeps a command from waiting.
-
-${blocks.join('\n')}`;
+`;
 }
 
-function commandText(name: string, command: CommandClass): string {
+function commandText(name: string, command: CommandClass, runs: readonly GuideStep[]): string {
   const { args = {}, summary = '', description, examples = [] } = command;
   const all = Object.entries({ ...command.baseFlags, ...command.flags }).filter(([, { hidden }]) => !hidden);
   const flags = all.filter(([, { helpGroup }]) => helpGroup !== 'GLOBAL' && helpGroup !== 'CHANGE');
   const isChange = all.some(([, { helpGroup }]) => helpGroup === 'CHANGE');
+  const transcript = runs.flatMap((run) => [`${run.node}# ${run.command}`, ...run.shown]).join('\n');
   const parts = [
     `## ${name}`,
     summary,
@@ -134,9 +193,10 @@ function commandText(name: string, command: CommandClass): string {
       ...Object.entries(args).map(([arg, each]) => `- \`${arg.toUpperCase()}\`: ${each.description ?? ''}`),
       ...flags.map(([flag, each]) => `- ${flagText(flag, each)}`),
     ].join('\n'),
-    isChange ? 'Accepts the [change flags](#changes).' : '',
+    isChange ? 'Accepts the [change flags](../cli.md#changes).' : '',
     examples.length > 1 ? 'Examples:' : 'Example:',
     `\`\`\`sh\n${examples.map(exampleText).join('\n')}\n\`\`\``,
+    transcript && `With output:\n\n\`\`\`console\n${transcript}\n\`\`\``,
   ];
   return `${parts.filter((each) => each !== '').join('\n\n')}\n`;
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { sidebarOf } from '../sidebar.mjs';
+import { isTranscript, renderTranscript, splitByHost } from '../transcripts.mjs';
 
 const read = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 
@@ -55,6 +56,35 @@ function labelCells(markdown) {
   });
 }
 
+/** Renders a transcript as one block for each host, in which the commands stand out from their output. */
+function markTranscripts(markdown) {
+  markdown.core.ruler.push('split-transcripts', (state) => {
+    state.tokens = state.tokens.flatMap((token) => {
+      if (token.type !== 'fence' || !isTranscript(token.info, token.content)) return token;
+      return splitByHost(token.content).map((content) =>
+        Object.assign(new state.Token('fence', 'code', 0), token, { info: 'transcript', content }),
+      );
+    });
+  });
+  const { highlight } = markdown.options;
+  markdown.options.highlight = (text, language, ...rest) =>
+    language === 'transcript' ? renderTranscript(text) : highlight(text, language, ...rest);
+}
+
+/** VitePress sends these functions to the browser as text, so they cannot refer to anything outside themselves. */
+const SEARCH = {
+  options: {
+    // Without their endings, "upgrade", "upgrades" and "upgrading" are the same word.
+    processTerm: (term) => term.toLowerCase().replace(/(?<=[a-z]{3})(ing|ed|es|e|(?<!s)s)$/, ''),
+  },
+  searchOptions: {
+    combineWith: 'AND',
+    // A page whose title has the word comes before the sections of other pages.
+    boostDocument: (_id, term, { title, titles }) =>
+      titles.length === 0 && title.toLowerCase().includes(term) ? 2 : 1,
+  },
+};
+
 // biome-ignore lint/style/noDefaultExport: VitePress reads its configuration from the default export.
 export default {
   title: 'Holdfast',
@@ -70,17 +100,22 @@ export default {
     attrs: { disable: true },
     anchor: { slugify },
     languages: [CRM],
-    config: (markdown) => markdown.use(keepTextLiteral).use(fenceIndentedCode).use(labelCells),
+    config: (markdown) => markdown.use(keepTextLiteral).use(fenceIndentedCode).use(labelCells).use(markTranscripts),
   },
   // The search index is one large chunk, which is loaded only for a search.
   vite: { build: { chunkSizeWarningLimit: 2000 } },
   themeConfig: {
     siteTitle: `Holdfast ${JSON.parse(read('package.json')).version}`,
+    nav: [
+      { text: 'Manual', link: '/manual' },
+      { text: 'Commands', link: '/reference/cli' },
+      { text: 'Changelog', link: '/repository/CHANGELOG' },
+    ],
     sidebar: sidebarOf(read('docs/index.md')),
     outline: [2, 3],
     search: {
       provider: 'local',
-      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: 'AND' } } },
+      options: { detailedView: true, miniSearch: SEARCH },
     },
   },
 };

@@ -1,0 +1,93 @@
+import { stripVTControlCharacters } from 'node:util';
+import { bootCluster, configure, InMemoryWorld } from '@holdfast/in-memory-cluster';
+import { FakeControlServer } from '../../packages/programs/cli/test/fake-control-server.ts';
+import { runById } from '../../packages/programs/cli/test/run-by-id.ts';
+import { type GuideStep, readGuide, stepsOf } from '../harness/guide-steps.ts';
+
+/**
+ * The commands whose output the reference copies from a page, as the beginning of their line there. List only steps
+ * that a test in test/cluster runs and compares.
+ */
+const TRANSCRIBED: Readonly<Record<string, readonly string[]>> = {
+  'operations.md': [
+    'status',
+    'cluster check',
+    'node standby m2 --dry-run',
+    'node standby m2 --wait',
+    'node online',
+  ],
+  'first-cluster.md': ['cluster init', 'cluster remove', 'configure load', 'configure delete'],
+  'postgresql.md': ['db create', 'db settings', 'db rotate'],
+  'runbooks/service-does-not-start.md': [
+    'resource why',
+    'resource cleanup',
+    'history incident',
+    'history incident i',
+  ],
+  'runbooks/node-cannot-be-fenced.md': ['node fence', 'node confirm'],
+  'runbooks/no-quorum.md': ['cluster recover'],
+  'runbooks/replace-host.md': ['cluster token', 'cluster join', 'cluster stop', 'cluster check --fence'],
+  'runbooks/renumber-host.md': ['resource stop', 'resource start', 'node address'],
+};
+
+/** The commands that are run against the state of an in-memory cluster, with their arguments. */
+const RUN: Readonly<Record<string, readonly string[]>> = {
+  'resource list': [],
+  'node list': [],
+  'configure show': ['address', 'web', 'site'],
+};
+
+const CONFIGURATION = `primitive power stonith:fence_test params pcmk_host_list="m1 m2 m3"
+primitive address ocf:holdfast:vip params ip=192.0.2.10 op monitor interval=10s
+primitive web systemd:nginx op monitor interval=10s
+group site address web`;
+
+/** Returns runs of the common commands with their real output, for the command reference. */
+export async function commandRuns(): Promise<GuideStep[]> {
+  return [...transcribedRuns(), ...(await inMemoryRuns())];
+}
+
+function transcribedRuns(): GuideStep[] {
+  return Object.entries(TRANSCRIBED).flatMap(([page, beginnings]) => {
+    const steps = stepsOf(readGuide(page));
+    return beginnings.map((words) => {
+      const step = steps.find(({ command }) => command.startsWith(`holdfast ${words}`));
+      if (!step?.shown.length) throw new Error(`${page} shows no output of "holdfast ${words}"`);
+      return step;
+    });
+  });
+}
+
+async function inMemoryRuns(): Promise<GuideStep[]> {
+  const server = serverOfCluster();
+  await server.listen();
+  try {
+    const runs: GuideStep[] = [];
+    for (const [name, args] of Object.entries(RUN)) {
+      const { out, err, code } = await runById(name.replace(' ', ':'), [...args, '--socket', server.socket]);
+      if (code !== 0 || err !== '') throw new Error(`"holdfast ${name}" failed: ${err}`);
+      const shown = stripVTControlCharacters(out).trimEnd().split('\n');
+      runs.push({ node: 'm1', command: ['holdfast', name, ...args].join(' '), shown });
+    }
+    return runs;
+  } finally {
+    await server.close();
+  }
+}
+
+/** Returns a control server that reports the status and the configuration of a settled cluster. */
+function serverOfCluster(): FakeControlServer {
+  const world = new InMemoryWorld();
+  bootCluster(world, ['m1', 'm2', 'm3']);
+  configure(world, CONFIGURATION);
+  world.run(10_000);
+  const leader = world.leader()?.node;
+  if (!leader) throw new Error('the cluster has no leader');
+  const status = leader.status();
+  // In-memory hosts have no IP addresses.
+  const nodes = status.nodes.map((node, index) => ({ ...node, addresses: [`192.0.2.${index + 1}:7420`] }));
+  const server = new FakeControlServer();
+  server.state = leader.configuration();
+  server.alter = () => ({ ...status, nodes });
+  return server;
+}
