@@ -102,7 +102,8 @@ export function cliPages(
   const shown = new Map([...commands].filter(([, { hidden }]) => !hidden));
   const names = [...shown.keys()].sort();
   // `history incident` follows `history`, and is the better match.
-  const nameOf = ({ command }: GuideStep) => names.findLast((name) => `${command} `.startsWith(`holdfast ${name} `));
+  const nameOf = ({ command }: GuideStep) =>
+    names.findLast((name) => `${command} `.startsWith(`holdfast ${name} `));
   const pages = new Map([['docs/reference/cli.md', overviewText(names)]]);
   for (const [group, [title, ...words]] of Object.entries(GROUPS)) {
     const own = words.flatMap((word) => names.filter((name) => firstWord(name) === word));
@@ -111,7 +112,13 @@ export function cliPages(
       `# ${title}\n`,
       'The [overview](../cli.md) explains the notation, and the flags that every command accepts.\n',
       `| Command | Purpose |\n|---|---|\n${rows.join('\n')}\n`,
-      ...own.map((name) => commandText(name, shown.get(name) ?? {}, runs.filter((run) => nameOf(run) === name))),
+      ...own.map((name) =>
+        commandText(
+          name,
+          shown.get(name) ?? {},
+          runs.filter((run) => nameOf(run) === name),
+        ),
+      ),
     ];
     pages.set(`docs/reference/cli/${group}.md`, parts.join('\n'));
   }

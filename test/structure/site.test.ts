@@ -47,7 +47,8 @@ it('the site includes the files that its pages link to, and reports those that a
 });
 
 it('the home page is the part of the README before its first section', () => {
-  const readme = '# Name\n\nA **short**\n[pitch](docs/index.md).\n\nSee the [limits](#limits).\n\n## Limits\n\nMore.';
+  const readme =
+    '# Name\n\nA **short**\n[pitch](docs/index.md).\n\nSee the [limits](#limits).\n\n## Limits\n\nMore.';
   const { files } = collectPages(directoryWith({ 'README.md': readme, 'docs/index.md': '# Manual' }));
   const [, settings = '', text = ''] = String(files.get('index.md')).split('---\n');
   expect(JSON.parse(settings).hero).toMatchObject({ name: 'Name', tagline: 'A short pitch.' });
@@ -77,7 +78,11 @@ it.each([
 });
 
 it('the commands of different hosts are not copied together', () => {
-  expect(splitByHost('m1# a\ndone\nm1# b\nm2# c\nm1# d\n')).toEqual(['m1# a\ndone\nm1# b\n', 'm2# c\n', 'm1# d\n']);
+  expect(splitByHost('m1# a\ndone\nm1# b\nm2# c\nm1# d\n')).toEqual([
+    'm1# a\ndone\nm1# b\n',
+    'm2# c\n',
+    'm1# d\n',
+  ]);
 });
 
 it('every console block of the manual begins with a prompt that the site knows', () => {

@@ -100,7 +100,8 @@ export default {
     attrs: { disable: true },
     anchor: { slugify },
     languages: [CRM],
-    config: (markdown) => markdown.use(keepTextLiteral).use(fenceIndentedCode).use(labelCells).use(markTranscripts),
+    config: (markdown) =>
+      markdown.use(keepTextLiteral).use(fenceIndentedCode).use(labelCells).use(markTranscripts),
   },
   // The search index is one large chunk, which is loaded only for a search.
   vite: { build: { chunkSizeWarningLimit: 2000 } },
