@@ -82,12 +82,12 @@ function serverOfCluster(): FakeControlServer {
   configure(world, CONFIGURATION);
   world.run(10_000);
   const leader = world.leader()?.node;
-  if (!leader) throw new Error('the cluster has no leader');
-  const status = leader.status();
+  const [status, configuration] = [leader?.status(), leader?.configuration()];
+  if (!status || !configuration) throw new Error('the cluster has no leader');
   // In-memory hosts have no IP addresses.
   const nodes = status.nodes.map((node, index) => ({ ...node, addresses: [`192.0.2.${index + 1}:7420`] }));
   const server = new FakeControlServer();
-  server.state = leader.configuration();
+  server.state = configuration;
   server.alter = () => ({ ...status, nodes });
   return server;
 }
