@@ -125,13 +125,12 @@ function tiersOf(runs, holds, tiers) {
       ...files,
       sum(own.map(({ passed }) => passed)),
       sum(own.map(({ skipped }) => skipped)),
+      own.filter(({ isFlaky }) => isFlaky).length,
     ];
   });
-  const seeds = new Set(results.flatMap(({ tier, seed }) => (tier === 'soak' ? (seed ?? []) : [])));
   const parts = [
     '## Tiers',
-    table(['tier', 'files', ...states, 'tests passed', 'tests skipped'], rows),
-    seeds.size > 0 && `The soak tier ran with \`HOLDFAST_SEED\` set to ${[...seeds].join(', ')}.`,
+    table(['tier', 'files', ...states, 'tests passed', 'tests skipped', 'flaky files'], rows),
     results
       .filter(({ remark }) => remark)
       .map(({ tier, path, remark }) => `- \`${path}\` (${tier}) ${remark}.`)
@@ -172,18 +171,10 @@ function seedsOf(runs, holds, wanted) {
       own.length,
       own.filter(({ isFinal }) => !isFinal).length,
       (sum(own.map(({ ms }) => ms)) / 3_600_000).toFixed(1),
-      rangesOf(own.map(({ seed }) => seed)),
       rangesOf(own.filter(({ hasFailed }) => hasFailed).map(({ seed }) => seed)) || 'none',
     ];
   });
-  const header = [
-    'campaign',
-    'seeds',
-    'of them on earlier code',
-    'simulated hours',
-    'ranges',
-    'seeds with a finding',
-  ];
+  const header = ['campaign', 'seeds', 'of them on earlier code', 'simulated hours', 'seeds with a finding'];
   return {
     text: `## Simulator seeds\n\n${table(header, rows)}`,
     isComplete:
@@ -217,7 +208,7 @@ export function systemsOf(runs, holds, systems = SYSTEMS) {
       if (!last) return { cells: [name, subject, '', 'not run', ''], isComplete: false };
       const { platform, versions, passed, hasPassed, commit } = last;
       const isRepeated = own.some((each) => !each.hasPassed && each.commit === commit);
-      const result = hasPassed ? `${passed} passed${isRepeated ? ' after a failure' : ''}` : 'failed';
+      const result = hasPassed ? `${passed} passed${isRepeated ? ', flaky' : ''}` : 'failed';
       return {
         cells: [platform, subject, versions.join(', '), result, commit.slice(0, 9)],
         isComplete: hasPassed && holds(last),

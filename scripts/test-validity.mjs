@@ -94,7 +94,6 @@ export function resultOf(runs, { tier, path }, isValid) {
       .filter((file) => file.path === path)
       .map((file) => ({
         ...file,
-        seed: run.seed,
         isValid: isValid(run, path),
         hasFailed: file.failures.length > 0,
       }));
@@ -103,7 +102,7 @@ export function resultOf(runs, { tier, path }, isValid) {
   const usual = {
     passed: last?.passed ?? 0,
     skipped: last?.skips.length ?? 0,
-    seed: last?.seed,
+    isFlaky: false,
     // A file that fails or skips its tests ends early.
     durationMs: attempts.findLast(({ hasFailed, passed }) => !hasFailed && passed > 0)?.durationMs,
   };
@@ -111,9 +110,8 @@ export function resultOf(runs, { tier, path }, isValid) {
   if (last.hasFailed) return { ...usual, state: 'failed', remark: 'failed' };
   if (!last.skips.every(isAllowedSkip))
     return { ...usual, state: 'not run', remark: 'skipped tests that must run' };
-  const isRepeated = attempts.some((each) => each.hasFailed && each.isValid);
-  const remark = isRepeated ? 'passed after it had failed on the same code' : '';
-  return { ...usual, state: last.isValid ? 'passed' : 'passed on earlier code', remark };
+  const isFlaky = attempts.some((each) => each.hasFailed && each.isValid);
+  return { ...usual, state: last.isValid ? 'passed' : 'passed on earlier code', remark: '', isFlaky };
 }
 
 /**

@@ -26,16 +26,15 @@ test.each([
 });
 
 test('a pass does not hide a failure on the same code', () => {
-  expect(recordOf([run({ failures: ['x'] }), run()], holds, TIERS).text).toContain(
-    '`a` (soak) passed after it had failed',
-  );
-  expect(recordOf([run({ failures: ['x'] }, EARLIER), run()], holds, TIERS).text).not.toContain('`a`');
+  const row = '| soak | 1 | 1 | 0 | 0 | 0 | 2 | 0 |';
+  expect(recordOf([run({ failures: ['x'] }), run()], holds, TIERS).text).toContain(`${row} 1 |`);
+  expect(recordOf([run({ failures: ['x'] }, EARLIER), run()], holds, TIERS).text).toContain(`${row} 0 |`);
 });
 
 test('a seed counts once, and its finding stays until it has run again', () => {
   const found = { ...SEEDS, ...EARLIER, first: 7, failed: [8, 11] };
   expect(recordOf([run(), found, SEEDS], holds, TIERS, { faults: 6 })).toEqual({
-    text: expect.stringContaining('| faults | 9 | 3 | 1.5 | 7 to 15 | 8 |'),
+    text: expect.stringContaining('| faults | 9 | 3 | 1.5 | 8 |'),
     isComplete: false,
   });
 });
@@ -55,7 +54,7 @@ test.each([
   ['has passed', [PASS], 'Debian | db | db 1.2 | 4 passed | new', true],
   ['has passed on earlier code', [{ ...PASS, ...EARLIER }], 'Debian | db | db 1.2 | 4 passed | old', false],
   ['has failed', [PASS, FAILURE], 'Debian | db | db 1.2 | failed | new', false],
-  ['was repeated', [FAILURE, PASS], 'Debian | db | db 1.2 | 4 passed after a failure | new', true],
+  ['was repeated', [FAILURE, PASS], 'Debian | db | db 1.2 | 4 passed, flaky | new', true],
   ['ran only on another system', [{ ...PASS, system: 'new' }], 'old | db |  | not run | ', false],
 ])('the record of a subject that %s', (_, runs, cells, isComplete) => {
   expect(systemsOf(runs, holds, { old: { subjects: ['db'] } })).toEqual({
