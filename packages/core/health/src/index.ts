@@ -4,6 +4,7 @@ export { commandOf, proseOf } from '@holdfast/protocol';
 export { assess, isUnheard, levelOf, type NodeHealth, problemsOf } from './assess.ts';
 export { degradedInstances } from './degraded-instances.ts';
 export { describeFailed, retryAfter } from './describe-failure.ts';
+export { withPlainFencingReasons } from './fencing-reasons.ts';
 export { countServices, headlineOf, type ServiceCount } from './headline.ts';
 export { isCoveredBy } from './incidents/incident-coverage.ts';
 export { type IncidentDelays, IncidentDetector, type Moment } from './incidents/incident-detector.ts';

@@ -1,4 +1,5 @@
 import { type FenceReport, type NodeReport, type StatusReport, warningsOf } from '@holdfast/protocol';
+import { withPlainFencingReasons } from './fencing-reasons.ts';
 import { being, command, type Problem } from './problem.ts';
 import { disabledFenceDevices } from './resource-health.ts';
 
@@ -82,7 +83,7 @@ function stateProblems(node: NodeReport, status: StatusReport): Problem[] {
       const last = [...status.fencing.pending, ...status.fencing.history].find(
         ({ target }) => target === name,
       );
-      const cause = exit ? `its daemon exited: ${exit.cause}` : last?.reason;
+      const cause = exit ? `its daemon exited: ${exit.cause}` : last && withPlainFencingReasons(last.reason);
       return [{ ...down, ...being('offline (fenced)'), ...(cause && { cause }) }];
     }
     case 'offline': {

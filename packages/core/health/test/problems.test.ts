@@ -1,6 +1,7 @@
 import { type NodeReport, type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { problemsOf } from '../src/index.ts';
+import { status as statusWith } from '../../../libraries/admin/test/status-fixtures.ts';
+import { nodeProblems, problemsOf } from '../src/index.ts';
 
 function node(name: string, state: NodeReport['state'], standby: boolean): NodeReport {
   return {
@@ -46,4 +47,14 @@ test('a node without quorum marks the suggested commands that require quorum', (
     'after quorum is restored: holdfast maintenance off',
     'after quorum is restored: holdfast node online n1',
   ]);
+});
+
+test.each([
+  ['peer is no longer part of the cluster', 'the node stopped responding'],
+  ['web failed there', 'web failed there'],
+])('a node that was fenced because "%s" has the cause "%s"', (reason, cause) => {
+  const fenced = { target: 'n2', targetIncarnation: 1, action: 'reboot', device: 'power', requestedBy: 'n1' };
+  const history = [{ ...fenced, state: 'done', reason, atMs: 0 }] as const;
+  const status = statusWith({ fencing: { configured: true, unsafe: false, pending: [], history } });
+  expect(nodeProblems(node('n2', 'fenced', false), status)).toMatchObject([{ cause }]);
 });
