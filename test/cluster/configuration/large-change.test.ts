@@ -7,9 +7,9 @@ import type { ConfigurationChange, HoldfastError } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
-import { largeChange } from '../../bench/main-loop/large-change.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
+import { largeChange } from './large-change.ts';
 
 /** The detection timeout. A change this large takes seconds on a busy host, and must not cause a suspicion. */
 const DETECTION_MS = 4000;
