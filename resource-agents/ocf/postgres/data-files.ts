@@ -22,7 +22,6 @@ export interface ControlData {
   readonly timeline: number;
   readonly system: string;
   readonly segment: string;
-  readonly nextOid: number;
 }
 
 /** Reads the control file of a data directory. @throws AgentError if it is unreadable */
@@ -45,7 +44,6 @@ export async function readControl(
     ),
     system: value('Database system identifier'),
     segment: value('Bytes per WAL segment'),
-    nextOid: Number(value("Latest checkpoint's NextOID") || Number.POSITIVE_INFINITY),
   };
 }
 

@@ -1,32 +1,67 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { unlessAbsent } from '@holdfast/agent-sdk';
+import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { replaceFileSync } from '@holdfast/store/files';
 import { configurationFile } from '../../shared/database/server-paths.ts';
+import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
-import { query } from './server-status.ts';
+import { endpointArguments, isStandby } from './server-status.ts';
 
 /* Debian's package creates a database on every host, starts it, and starts it again at each boot. */
 
-/** PostgreSQL's FirstNormalObjectId. The first role, table or other object after initdb moves the counter there. */
+/** PostgreSQL's FirstNormalObjectId. Every role, table or other object that initdb has not made has at least this ID. */
 const FIRST_USER_OID = 16_384;
+/** The databases of initdb that accept connections. */
+const INITIAL_DATABASES = ['postgres', 'template1'];
+/**
+ * Searches every catalog for such an object, and for large objects, whose ID the user can choose. The counter of the IDs
+ * proves nothing, because autovacuum advances it too. Single-user mode reads only one line.
+ */
+const COUNT_OBJECTS =
+  `set search_path = pg_catalog; do $$ declare catalog regclass; n bigint; total bigint; begin
+  select count(*) from pg_largeobject_metadata into total;
+  for catalog in select attrelid from pg_attribute join pg_class c on c.oid = attrelid where attname = 'oid' and relkind = 'r' loop
+    execute format('select count(*) from %s where oid >= ${FIRST_USER_OID}', catalog) into n; total := total + n;
+  end loop;
+  perform set_config('holdfast.objects', total::text, false);
+end $$; select 'objects:' || current_setting('holdfast.objects')`.replaceAll('\n', ' ');
 
-/** Returns true only if nothing was ever created in the database. @throws AgentError */
+/** Returns true only if the server is known to hold nothing but what initdb has made. @throws AgentError */
 export async function isUnused(context: Context): Promise<boolean> {
   const { pgdata } = context.parameters;
   const base = join(pgdata, 'base');
   const isUsers = (name: string) => Number.parseInt(name, 10) >= FIRST_USER_OID;
   const databases = readdirSync(base).filter((name) => /^\d+$/.test(name));
   if (databases.some((each) => isUsers(each) || readdirSync(join(base, each)).some(isUsers))) return false;
-  if ((await readControl(context)).nextOid >= FIRST_USER_OID) return false;
-  // The control file knows only the last checkpoint, so it proves nothing after a crash.
+  if (readdirSync(join(pgdata, 'pg_tblspc')).length > 0 || isStandby(context)) return false;
   const isRunning = postmasterPid(pgdata) !== undefined;
-  if (isRunning) await query(context, 'checkpoint');
-  const { state, nextOid } = await readControl(context);
-  return nextOid < FIRST_USER_OID && (isRunning || state.startsWith('shut down'));
+  // A look into the catalogs of a crashed server would run its recovery.
+  if (!isRunning && (await readControl(context)).state !== 'shut down') return false;
+  for (const database of INITIAL_DATABASES)
+    if ((await countObjects(context, database, isRunning)) > 0) return false;
+  return true;
+}
+
+async function countObjects(context: Context, database: string, isRunning: boolean): Promise<number> {
+  const config = configurationFile(context);
+  const [program, ...args] = isRunning
+    ? ['psql', ...endpointArguments(context), '-XwAtq']
+    : [
+        'postgres',
+        '--single',
+        '-D',
+        context.parameters.pgdata,
+        ...(config ? ['-c', `config_file=${config}`] : []),
+      ];
+  const input = `${COUNT_OBJECTS};\n`;
+  const result = await runAsServerUser(context, program, [...args, database], 30_000, { input });
+  const [, count] = /objects:(\d+)/.exec(result.stdout) ?? [];
+  if (count === undefined)
+    throw new AgentError(`cannot tell whether the database is in use: ${lastLine(result)}`);
+  return Number(count);
 }
 
 /** Stops the server, and keeps Debian's units from starting it. Other servers of the host are not affected. */

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, lchownSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type ActionResult, type AgentContext, AgentError, unlessAbsent } from '@holdfast/agent-sdk';
@@ -132,7 +132,7 @@ async function prepare(context: Context, source: string, adopts: boolean): Promi
   return moved;
 }
 
-async function initdb(context: Context, directory: string): Promise<void> {
+export async function initdb(context: Context, directory: string): Promise<void> {
   const args = [
     '-D',
     directory,
@@ -146,7 +146,10 @@ async function initdb(context: Context, directory: string): Promise<void> {
   ];
   const result = await runAsServerUser(context, 'initdb', args, context.remainingMs);
   if (result.code !== 0) throw new AgentError(`initdb failed: ${lastLine(result)}`);
-  writeFileSync(join(directory, CREATED), '', { flag: 'wx', mode: 0o644 });
+  writeFileSync(join(directory, CREATED), '', { flag: 'wx', mode: 0o600 });
+  // pg_rewind fails halfway at a file that it cannot overwrite.
+  const { uid, gid } = await identityOf(context);
+  if (uid !== undefined) lchownSync(join(directory, CREATED), uid, gid ?? -1);
   // Files in the data directory would take the place of the package's.
   if (configurationFile(context) !== undefined)
     for (const name of CONFIGURATION_FILES) rmSync(join(directory, name));

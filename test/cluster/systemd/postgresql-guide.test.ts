@@ -62,6 +62,8 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
   beforeAll(async () => {
     await cluster.open();
     await reader.formCluster();
+    // Autovacuum does this in the first minutes of a host.
+    await reader.onAll('runuser -u postgres -- psql -qc analyze template1');
   }, 600_000);
 
   afterAll(() => cluster.close());
@@ -139,6 +141,18 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
     reader.replacements.set('primary', await primary());
     await reader.follow('postgresql-backups.md', 'Take the first backup');
     await shows('db status', /last backup: .* ago/);
+  });
+
+  test('rewind the first primary after its loss, instead of rebuilding it', async () => {
+    await healthy();
+    const host = cluster.machine(await primary());
+    const aside = () => host.type('ls -d /var/lib/postgresql/*/main.aside-*');
+    const before = await aside();
+    await cluster.powerOff(host);
+    await expectCommits();
+    await until('the boot', 60_000, () => host.type('holdfast status --wait quorum'));
+    await healthy();
+    expect(await aside()).toBe(before);
   });
 
   test('fail over, and build the replica of a replaced host', async () => {

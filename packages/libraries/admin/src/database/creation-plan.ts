@@ -29,10 +29,10 @@ export function planCreation(
   ] as const)
     if (all.some(([, each]) => each[field] !== first[field]))
       return `the nodes have different ${name}: ${all.map(([node, each]) => `${each[field]} on ${node}`).join(', ')}`;
-  const problem = all
-    .map(([node, host]) => hostProblem({ node, host }, { source, first, adopted }))
-    .find(Boolean);
-  if (problem !== undefined) return problem;
+  const problems = all.flatMap(
+    ([node, host]) => hostProblem({ node, host }, { source, first, adopted }) ?? [],
+  );
+  if (problems.length > 0) return problems.join('; ');
   const others = all.filter(([node]) => node !== source).map(([, { own }]) => own);
   const { settings = [], rules = [] } = (adopted !== undefined && first.own) || {};
   const isEverywhere = ([name, value]: readonly [string, string]) =>

@@ -51,6 +51,7 @@ test.each<[string, Partial<HostSurvey>[], string?]>([
   ['n2 has no configuration', [own({}), {}]],
   ['on n1 holds data: keep it with --adopt n1', [PRIMARY, {}]],
   ['on n2 holds data: keep it with --adopt n2', [UNUSED, PRIMARY]],
+  ['on n2 holds data: keep it with --adopt n2', [PRIMARY, PRIMARY]],
   ['n3 is not among the nodes', [PRIMARY, {}], 'n3'],
   ['on n1 holds no database to adopt', [{}, {}], 'n1'],
   ['on n1 holds a replica', [REPLICA, PRIMARY], 'n1'],
