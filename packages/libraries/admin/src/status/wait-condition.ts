@@ -36,8 +36,10 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
         : 'no status was received from a leader',
   },
   well: {
-    isMet: (status) => assess(status).isWell,
+    // A clone counts as running before the transition has started the instance of a node that has just returned.
+    isMet: (status) => assess(status).isWell && !isInTransition(status),
     problem: (status) => {
+      if (status && assess(status).isWell) return 'a transition is in progress';
       const first = status && assess(status).problems.find(({ level }) => level !== 'note');
       if (first) return stripSentenceEnd(sentenceOf(first));
       return status ? 'not all resources are running yet' : 'no status was received';
@@ -80,6 +82,10 @@ export function readCondition(text: string): WaitCondition {
     `invalid condition "${text}": expected quorum, idle, well, RESOURCE=running, RESOURCE=stopped, ` +
     'RESOURCE=promoted, RESOURCE@NODE, NODE=online or NODE=offline';
   throw new HoldfastError('USAGE', { problem });
+}
+
+function isInTransition({ transition }: StatusReport): boolean {
+  return transition?.state === 'computing' || transition?.state === 'running';
 }
 
 /** Waits for a stop. A resource that is deleted meanwhile counts as stopped; one never seen is an error. */

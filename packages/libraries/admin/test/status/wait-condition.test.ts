@@ -25,6 +25,17 @@ describe('a wait condition', () => {
     if (!met) expect(condition.problem(present)).not.toBe('');
   });
 
+  // A clone counts as running while the instance of a node that has just returned waits for its start.
+  test.each([
+    ['computing', false],
+    ['running', false],
+    ['idle', true],
+  ] as const)('well, while the transition is %s: %s', (state, isMet) => {
+    const report = status({ transition: { id: '4.2', state, pending: 1, done: 2 } });
+    expect(readCondition('well').isMet(report)).toBe(isMet);
+    if (!isMet) expect(readCondition('well').problem(report)).toBe('a transition is in progress');
+  });
+
   test('rejects waiting for a nonexistent resource to stop, and suggests a similar name', () => {
     const { isMet } = readCondition('wbe=stopped');
     const early = [{ quorate: false }, { resources: [], ageMs: null }];
