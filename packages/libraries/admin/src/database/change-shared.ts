@@ -11,8 +11,12 @@ export type SharedParameter = 'settings' | 'hba' | 'replication_password';
 /** Returns the state of a database whose files the agent maintains. @throws HoldfastError DATABASE_NOT_READY */
 export async function requireShared(procedure: DatabaseProcedure): Promise<DatabaseState> {
   const state = await procedure.require(() => undefined);
-  if (parametersOf(state.information, state.id)('replication_password')) return state;
-  throw procedure.refusal('its files are managed by hand, because it has no parameter replication_password');
+  const parameter = parametersOf(state.information, state.id);
+  const [user, replicator] = ['user', 'replication_user'].map((name) => parameter(name) ?? 'postgres');
+  if (parameter('replication_password') && replicator !== user) return state;
+  throw procedure.refusal(
+    'its files are managed by hand; to share them, set the parameters replication_password and replication_user',
+  );
 }
 
 /**

@@ -78,8 +78,8 @@ export const CATALOGUE = {
   },
   DATABASE_NOT_READY: {
     what: '{operation} of {id} refused: {problem}',
-    why: 'the operation would interrupt the database or put commits at risk; nothing was changed',
-    action: 'check holdfast db status, fix the cause and try again',
+    why: 'nothing was changed',
+    action: 'fix the cause and try again; holdfast db status shows the state of a running database',
     exitCode: EXIT.error,
   },
   DATABASE_NOT_CREATED: {
