@@ -21,7 +21,8 @@ interface Context {
 }
 
 const skipReason = namespacesSkipReason() ?? (existsSync('/usr/sbin/nginx') ? undefined : 'nginx is missing');
-const covered: string[] = [];
+/** The recovery of PostgreSQL needs hosts with systemd, and postgresql-guide.test.ts follows it. */
+const covered = ['recover-postgresql.md'];
 
 /** Defines a test that causes the faults of a runbook, and must run every command on its page. */
 function runbook(name: string, scenario: (context: Context) => Promise<void>): void {
