@@ -63,6 +63,11 @@ function failsOver(nodes: number, host: string, prepare: (site: RoutedSite) => P
     expect(warnings.join()).toMatch(new RegExp(`A check that \\S+ tracks is failing on ${former.name}`));
     const holder = await site.nextServer();
     for (const other of cluster.machines) if (other !== holder) await setUplink(other, 'down');
+    // A BGP session outlasts its link by the hold time, and until then the cluster knows of no fault.
+    await until('the warnings for the other nodes', 60_000, async () => {
+      const { warningDetails = [] } = await cluster.status();
+      return warningDetails.filter(({ code }) => code === 'TRACKED_CHECK_FAILING').length === nodes - 1;
+    });
     await expect(holder.holdfast('node drain --within 10s -- true')).rejects.toThrow(
       'would have no ready node',
     );

@@ -35,6 +35,9 @@ hostname "$1"
 touch "$2"
 while :; do sleep 1000 & wait $!; done`;
 
+/** The hosts share one kernel, and a daemon tells a reboot from its own restart by this ID. */
+export const NEW_BOOT_ID = `cd /proc/sys/kernel/random && cat uuid > /run/boot-id && mount --bind /run/boot-id boot_id`;
+
 /** A simulated host with its own network, PID, mount and UTS namespaces. All its processes die with PID 1. */
 export class Machine {
   readonly options: MachineOptions;

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { writeInitialDefaults } from '../../../packages/libraries/admin/src/index.ts';
 import type { StatusReport } from '../../../packages/libraries/client/src/index.ts';
 import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
-import type { Machine } from '../namespaces/machine.ts';
+import { type Machine, NEW_BOOT_ID } from '../namespaces/machine.ts';
 import { FENCE_AGENTS, HOLDFAST } from '../paths.ts';
 import { bmcParameters, FENCE_IPMILAN } from '../rack/bmc.ts';
 import { VIRTUAL_IP } from '../rack/rack.ts';
@@ -21,9 +21,6 @@ op start timeout=20s interval=0 op stop timeout=20s interval=0`,
 
 /** A line of a daemon's log. `time` is in epoch milliseconds. */
 type LogRecord = { readonly time: number; readonly event?: string } & Readonly<Record<string, unknown>>;
-
-/** The hosts share one kernel, and a daemon tells a reboot from its own restart by this ID. */
-const NEW_BOOT_ID = `cd /proc/sys/kernel/random && cat uuid > /run/boot-id && mount --bind /run/boot-id boot_id`;
 
 function dummies(ids: readonly string[], interval = '10s'): string[] {
   return ids.map((id) => `primitive ${id} ocf:pacemaker:Dummy op monitor interval=${interval} timeout=20s`);
