@@ -64,6 +64,28 @@ describe('three nodes, of which one has a stalled disk', () => {
   );
 });
 
+test('a node whose link stalls before it gets its probes causes no loop of transitions', () => {
+  const world = clusterWith(3, POWER, serviceOn('db', 'n1'));
+  shutDown(world, 'n3');
+  world.run(15_000);
+  // The first transition for n3 is still being computed when the leader notices the stall.
+  world.policyMs = 8000;
+  world.boot('n3');
+  world.run(2000);
+  world.policyMs = 1;
+  dropLargePackets(world, 'n3', ['n1', 'n2']);
+  touch(world);
+  let computations = 0;
+  const { policy } = world;
+  world.policy = (input) => {
+    computations++;
+    return policy(input);
+  };
+  world.run(8000);
+  expect(computations).toBeGreaterThan(0);
+  expect(computations).toBeLessThan(10);
+});
+
 describe('two nodes with fence devices', () => {
   const pair = () => clusterWith(2, POWER, serviceOn('db', 'n1'), serviceOn('web', 'n2'));
 

@@ -317,8 +317,9 @@ export class TransitionPlanner implements PlannerView {
     const conclusion = ended.conclude();
     this.#setWalks(this.#walks.filter((walk) => walk !== ended));
     this.#parts.schedule.finished(conclusion, this.#isRemoving);
-    // The log is about to record these nodes as probed, so another transition is needed.
-    if (this.#walks.length === 0 && this.#planning.beingProbed.length > 0)
+    // The log is about to record these nodes as probed, so another transition is needed. A cut-off node got no probes.
+    const { beingProbed, stalled } = this.#planning;
+    if (this.#walks.length === 0 && beingProbed.some((name) => !stalled.cutOff.includes(name)))
       this.#parts.schedule.invalidate('nodes were probed');
   }
 
