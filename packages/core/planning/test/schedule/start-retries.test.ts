@@ -110,6 +110,17 @@ describe('a start retry', () => {
     expect([world.where('ip'), world.where('web')]).toEqual([[repaired], [repaired]]);
   });
 
+  test('backs off although it takes its address along', () => {
+    const address = 'primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.10';
+    const world = new CrmCluster(DEFAULTS);
+    for (const name of NAMES) world.faults.set(`${name} start web`, 1);
+    world.load([address, service('web'), 'group site ip web', 'location home site 100: n1'].join('\n'), 8000);
+    world.run(200_000);
+    const rounds = starts(world).filter((atMs, at, all) => at === 0 || atMs - (all[at - 1] ?? 0) > 5000);
+    const waits = rounds.slice(1).map((atMs, at) => Math.round((atMs - (rounds[at] ?? 0)) / 1000));
+    expect(waits).toEqual([10, 20, 40, 80]);
+  });
+
   test('is skipped if it would displace a healthy resource, and the status reports that', () => {
     const world = broken(
       `location l web resource-discovery=exclusive 100: n2
