@@ -21,6 +21,11 @@ export const CAUSES: Readonly<Record<string, Cause>> = {
       'A removed node that boots with its store and without a network starts a resource that has since become exclusive.',
     cells: ['*/removed/*/new-guarantee twice'],
   },
+  'stalled-return': {
+    description:
+      'A node behind a stalled link is never counted as lost if its watchdog resets it and it returns within the tolerance.',
+    cells: ['two-s3/small-mtu/active/restart down?'],
+  },
 };
 
 export interface ExpectedSymptom {
