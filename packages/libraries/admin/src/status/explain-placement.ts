@@ -65,10 +65,10 @@ export function explainWithoutLeader(status: StatusReport, id: string): string[]
 function stateLines(status: StatusReport, id: string): string[] {
   const here = nodesOf(status, id);
   if (isRunning(status, id)) return [`${id} is running on ${listed(here, 12)}`];
-  const hasOwn = reportsOf(status, id).some(
-    ({ reason, reasonParts }) => reason !== null && !reasonParts?.byNode,
-  );
-  if (hasOwn) return [explainState(status, id)];
+  const reports = reportsOf(status, id);
+  const hasOwn = reports.some(({ reason, reasonParts }) => reason !== null && !reasonParts?.byNode);
+  const isPending = reports.every(({ role }) => role === 'Starting' || role === 'Stopping');
+  if (hasOwn || (isPending && here.length > 0)) return [explainState(status, id)];
   return [here.length > 0 ? `${id} is only partly running, on ${listed(here, 12)}` : `${id} is not running`];
 }
 

@@ -16,6 +16,8 @@ interface Scenario {
   readonly failedOn?: string;
   readonly warnings?: readonly StatusWarning[];
   readonly missing?: ResourceReport['missing'];
+  /** The role that the status reports instead of that in the document. */
+  readonly role?: ResourceReport['role'];
   /** Whether `web` is the second member of the group `site`. */
   readonly inGroup?: boolean;
 }
@@ -35,6 +37,7 @@ function explain({
   failedOn,
   warnings = [],
   missing = [],
+  role,
   inGroup,
 }: Scenario): string {
   const status = NODES.map((name, index) => {
@@ -58,7 +61,11 @@ function explain({
     <primitive id="web" class="ocf" provider="acme" type="web">
     <meta_attributes id="m">${meta}</meta_attributes></primitive>${inGroup ? '</group>' : ''}</resources>
     <constraints>${constraints}</constraints></configuration><status>${status.join('')}</status></cib>`;
-  const resources = reportsOfDocument(document, 1000).map((each) => ({ ...each, missing }));
+  const resources = reportsOfDocument(document, 1000).map((each) => ({
+    ...each,
+    missing,
+    ...(role && { role, copies: each.nodes.map((node) => ({ id: each.id, node, role, failed: false })) }),
+  }));
   const nodes = NODES.map((name) => ({ name, state: 'online', standby: false, links: [] }));
   const report = { ...EMPTY, nodes, resources, ...warningFields(warnings) } as unknown as StatusReport;
   return explainPlacement({ id: 'web', status: report, now: parseCib(document) }).join('\n');
@@ -68,6 +75,10 @@ const ban = (node: string, resource = 'web'): string =>
   `<rsc_location id="no-${node}" rsc="${resource}" node="${node}" score="-INFINITY"/>`;
 
 describe('the placement explanation of a resource', () => {
+  test('does not call a start in progress partly running', () => {
+    expect(explain({ on: 'n2', role: 'Starting' })).toMatch(/^web is Starting on n2\n/);
+  });
+
   test('gives the reasons for its current node and against each other node', () => {
     const constraints = `<rsc_location id="prefer-n1" rsc="web" node="n1" score="100"/>${ban('n2')}`;
     expect(explain({ constraints, on: 'n1' })).toMatchInlineSnapshot(`
