@@ -12,13 +12,13 @@ import { endpointArguments, isStandby } from './server-status.ts';
 
 /* Debian's package creates a database on every host, starts it, and starts it again at each boot. */
 
-/** PostgreSQL's FirstNormalObjectId. Every role, table or other object that initdb has not made has at least this ID. */
+/** PostgreSQL's FirstNormalObjectId. Every object that initdb has not made has at least this ID. */
 const FIRST_USER_OID = 16_384;
 /** The databases of initdb that accept connections. */
 const INITIAL_DATABASES = ['postgres', 'template1'];
 /**
- * Searches every catalog for such an object, and for large objects, whose ID the user can choose. The counter of the IDs
- * proves nothing, because autovacuum advances it too. Single-user mode reads only one line.
+ * Searches every catalog for such an object, and for large objects, whose ID the user can choose. The counter of the
+ * IDs proves nothing, because autovacuum advances it too. Single-user mode reads only one line.
  */
 const COUNT_OBJECTS =
   `set search_path = pg_catalog; do $$ declare catalog regclass; n bigint; total bigint; begin
