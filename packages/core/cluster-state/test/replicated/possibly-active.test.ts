@@ -38,21 +38,21 @@ function loseUnfenced(cluster: CrmCluster): void {
 
 describe('a daemon that restarts without quorum', () => {
   test.each([
-    ['db', DB, 'db'],
-    ['app', APPS, 'apps'],
-  ])('knows of %s, and stops it when its ticket expires', (id, text, top) => {
+    ['db', DB, 'db', ['n3']],
+    ['app', APPS, 'apps', NODES],
+  ])('knows of %s, and stops it when its ticket expires', (id, text, top, hosts) => {
     const cluster = site(text, top);
     expireIn(cluster, 20);
     restartWithoutQuorum(cluster);
     cluster.run(15_000);
-    expect(cluster.where(id)).toContain('n3');
+    expect(cluster.where(id)).toEqual(hosts);
     const report = cluster
       .host('n3')
       .node?.status()
       ?.resources.find((each) => each.id === id);
     cluster.run(5000);
     expect(cluster.where(id)).toEqual([]);
-    expect(report).toMatchObject({ role: 'Unknown', mayRunOn: ['n3'] });
+    expect([report?.role, report?.mayRunOn?.toSorted()]).toEqual(['Unknown', hosts]);
   });
 
   test('finishes the stop for a ticket that was revoked', () => {
