@@ -5,7 +5,7 @@ import { runById } from '../../packages/programs/cli/test/run-by-id.ts';
 import { type GuideStep, readGuide, stepsOf } from '../harness/guide-steps.ts';
 
 /**
- * The commands whose output the reference copies from a page, as the beginning of their line there. List only steps
+ * The commands whose output the reference takes from a page, as the beginning of their line there. List only steps
  * that a test in test/cluster runs and compares.
  */
 const TRANSCRIBED: Readonly<Record<string, readonly string[]>> = {
