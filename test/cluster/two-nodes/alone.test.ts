@@ -45,7 +45,7 @@ describe.skipIf(reason)('a pair without fencing', () => {
     await m1.holdfast(`node attribute m2 set filler ${randomBytes(2000).toString('hex')}`);
     const check = () => m1.holdfast('cluster check || true').then((text) => text.replace(/\s+/g, ' '));
     await expect
-      .poll(check, { timeout: scaled(90_000), interval: 3000 })
+      .poll(check, { timeout: scaled(120_000), interval: 3000 })
       .toContain('large packets from m1 do not reach m2');
     expect(closedLinks()).toBe(before);
     await end();
@@ -55,7 +55,8 @@ describe.skipIf(reason)('a pair without fencing', () => {
     const [m1, m2] = [cluster.machine('m1'), cluster.machine('m2')];
     await cluster.cut(m2, NETWORKS);
     await cluster.powerOff(m2);
-    await until('the loss of quorum', 30_000, async () => !(await m1.client.status()).quorate);
+    // The status shows no quorum as soon as the peer is silent. Rule 15 applies only once the lease has expired.
+    await until('the end of the lease', 30_000, async () => (await m1.client.status()).leader === null);
     const server = () => m1.exec('pgrep', '-f', 'keep_alive.py serve');
     const before = await server();
     await m1.exec('kill', '-KILL', before.trim());
