@@ -25,7 +25,10 @@ describe.each(ENGINES)('$name with a replica that has no disk space', (engine) =
     await cluster.fillDisk(full, 0);
     await until('a primary that is safe to lose beside the full disk', 60_000, async () => {
       const { copies, safeToLose } = await database.databaseStatus([primary]);
-      const isNoticed = copies.every(({ node, trouble }) => node !== full.name || trouble !== undefined);
+      // A server that needs a new file for its log ends, and cannot start again.
+      const isNoticed = copies.every(
+        ({ node, role, trouble }) => node !== full.name || role === 'stopped' || trouble !== undefined,
+      );
       if (isNoticed && safeToLose.includes(primary.name)) return true;
       throw new Error(await primary.holdfast('db status'));
     });
