@@ -62,12 +62,18 @@ for (const subject of [POSTGRES, MARIADB]) {
       await primary.holdfast('configure delete never rather');
       for (const what of ['maintenance on', `node maintenance ${replica.name}`]) {
         await primary.holdfast(what);
-        const status = await primary.holdfast('db status');
-        expect(status).toContain('may be out of date');
-        expect(status).not.toMatch(new RegExp(`safe to lose:.*${primary.name}`));
-        for (const command of ['switchover', 'restart', `reinit ${replica.name}`])
-          await refuses(`db ${command}`, 'maintenance');
-        await primary.holdfast(what === 'maintenance on' ? 'maintenance off' : `node ready ${replica.name}`);
+        try {
+          const status = await primary.holdfast('db status');
+          expect(status).toContain('may be out of date');
+          expect(status).not.toMatch(new RegExp(`safe to lose:.*${primary.name}`));
+          for (const command of ['switchover', 'restart', `reinit ${replica.name}`])
+            await refuses(`db ${command}`, 'maintenance');
+        } finally {
+          // The later tests would each wait for their timeouts.
+          await primary.holdfast(
+            what === 'maintenance on' ? 'maintenance off' : `node ready ${replica.name}`,
+          );
+        }
       }
       expect(await databases.promoted()).toBe(primary.name);
     });
