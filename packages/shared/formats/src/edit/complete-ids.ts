@@ -35,6 +35,8 @@ export function idsIn(value: unknown, found: Set<string> = new Set()): Set<strin
 class IdCompleter {
   readonly #isTaken: (id: string) => boolean;
   readonly #own = new Set<string>();
+  /** Where each search for a free number has ended. To begin again each time would take quadratic time. */
+  readonly #nextNumbers = new Map<string, number>();
 
   constructor(isTaken: (id: string) => boolean) {
     this.#isTaken = isTaken;
@@ -87,16 +89,17 @@ class IdCompleter {
   }
 
   #fresh(wanted: string): string {
-    let id = wanted;
-    for (let number = 0; this.#own.has(id) || this.#isTaken(id); number++) id = `${wanted}-${number}`;
-    this.#own.add(id);
-    return id;
+    if (this.#own.has(wanted) || this.#isTaken(wanted)) return this.#numbered(wanted);
+    this.#own.add(wanted);
+    return wanted;
   }
 
   /** Returns an unused id of the form `OWNER-NUMBER`, for parts that have no name. */
   #numbered(owner: string, first = 0): string {
-    let number = first;
+    const search = `${first} ${owner}`;
+    let number = this.#nextNumbers.get(search) ?? first;
     while (this.#own.has(`${owner}-${number}`) || this.#isTaken(`${owner}-${number}`)) number++;
+    this.#nextNumbers.set(search, number + 1);
     this.#own.add(`${owner}-${number}`);
     return `${owner}-${number}`;
   }
