@@ -254,3 +254,9 @@ test('the conntrack sample holds a flow, so that its mutations reach every field
     { destination: '192.0.2.9', port: 53, replyAddress: '192.0.2.20', replyPort: 53 },
   ]);
 });
+
+test('the parser of pcs rules refuses parentheses that would exhaust the stack', () => {
+  const rule = (depth: number) => [`${'('.repeat(depth)}defined a${')'.repeat(depth)}`];
+  expect(readConditions(rule(500))).toEqual(readConditions(rule(0)));
+  expect(() => readConditions(rule(10_000))).toThrow('more than 500 levels of parentheses');
+});

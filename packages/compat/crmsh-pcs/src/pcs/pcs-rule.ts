@@ -3,6 +3,8 @@ import { wordTable } from '../word-table.ts';
 import { usageError } from './pcs-arguments.ts';
 
 const COMPARISONS = ['eq', 'ne', 'lt', 'gt', 'lte', 'gte'];
+/** Each level takes space on the stack. */
+const MAX_PARENTHESES = 500;
 const TYPES = ['string', 'integer', 'number', 'version'];
 const PERIODS = [
   'days',
@@ -50,6 +52,7 @@ export function readConditions(words: readonly string[]): Conditions {
 class ConditionReader {
   readonly #tokens: readonly string[];
   #at = 0;
+  #depth = 0;
 
   constructor(tokens: readonly string[]) {
     this.#tokens = tokens;
@@ -92,7 +95,10 @@ class ConditionReader {
   #condition(): RuleExpression {
     const first = this.#take('a condition');
     if (first === '(') {
+      if (++this.#depth > MAX_PARENTHESES)
+        throw usageError(`the rule has more than ${MAX_PARENTHESES} levels of parentheses`);
       const inner = this.conditions();
+      this.#depth--;
       if (this.#take('")"') !== ')') throw usageError('")" is missing in the rule');
       const [only] = inner.expressions;
       return inner.expressions.length === 1 && only ? only : nested(inner);
