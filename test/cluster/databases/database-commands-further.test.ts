@@ -61,6 +61,8 @@ for (const subject of [POSTGRES, MARIADB]) {
       await refuses('db switchover', 'would move the primary back');
       await primary.holdfast('configure delete never rather');
       for (const what of ['maintenance on', `node maintenance ${replica.name}`]) {
+        // Commits did not wait for the banned replica. Until they do, the primary is safe to lose without it.
+        await awaitHealthy();
         await primary.holdfast(what);
         try {
           const status = await primary.holdfast('db status');
