@@ -229,10 +229,13 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | string>
   failWhileRunning(problem);
 }
 
-async function reconcile(context: Context, facts: ServerStatus, idle: IdleServer): Promise<void> {
+async function reconcile(context: Context, found: ServerStatus, idle: IdleServer): Promise<void> {
   const view = await readClusterView(context);
   // Without a primary, a promotion is waiting for this monitor's report.
-  if (!facts.recovery || view.primary) await applyShared(context, true);
+  const hasWritten = (!found.recovery || view.primary) && (await applyShared(context, true));
+  // `db restart` orders its steps by the pending settings in the next report.
+  const { restartSettings } = hasWritten ? await readServerStatus(context).catch(() => found) : found;
+  const facts = { ...found, restartSettings };
   await bestEffort(context, () => ensureReplicationRole(context, view, facts));
   const need = await (facts.recovery
     ? reconcileStandby(context, view, facts)

@@ -20,9 +20,10 @@ import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { readControl } from './data-files.ts';
 import { isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
+import { pendingRestartOf } from './pending-restart.ts';
 import { replicationError } from './remote-primary.ts';
 import { confirmLogin, createApplication, nextLogin } from './roles.ts';
-import { isStandby } from './server-status.ts';
+import { isStandby, readServerStatus } from './server-status.ts';
 import { isReservedSetting } from './setting-checks.ts';
 import { checkSettings, outdatedFile, sharedProblem, sharedWarnings } from './shared-configuration.ts';
 
@@ -40,6 +41,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   check: async (context) => refuse(await sharedProblem(context)),
   'check-settings': async (context) => refuse(await checkSettings(context)),
   verify,
+  pending,
   // An adopted server has its own applications.
   login: async (context, argument) =>
     existsSync(join(context.parameters.pgdata, CREATED))
@@ -162,6 +164,11 @@ async function verify(context: Context): Promise<void> {
   const view = await readClusterView(context);
   const primary = view.record?.primary;
   if (primary !== undefined) refuse(await replicationError(context, connectionTo(context, view, primary)));
+}
+
+async function pending(context: Context): Promise<readonly string[]> {
+  const { restartSettings } = await readServerStatus(context);
+  return pendingRestartOf(restartSettings ?? [], context.parameters.options).pendingRestart ?? [];
 }
 
 function isListening(port: number): Promise<boolean> {

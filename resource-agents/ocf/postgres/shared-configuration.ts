@@ -32,18 +32,21 @@ export function isManaged({ parameters }: Context): boolean {
 /**
  * Brings the files up to date, and reloads a running server. What is refused appears in `sharedWarnings`.
  * @param answers whether the server answers queries. Only it can check new rules for clients.
+ * @returns whether a file may have changed
  */
-export async function applyShared(context: Context, answers: boolean): Promise<void> {
-  if (!isManaged(context)) return;
+export async function applyShared(context: Context, answers: boolean): Promise<boolean> {
+  if (!isManaged(context)) return false;
   const problems: string[] = [];
+  let isOutdated = false;
   try {
-    if ((await outdatedFile(context)) !== undefined)
-      await locked(context, async () => problems.push(...(await writeFiles(context, answers))));
+    isOutdated = (await outdatedFile(context)) !== undefined;
+    if (isOutdated) await locked(context, async () => problems.push(...(await writeFiles(context, answers))));
   } catch (error) {
     problems.push(`the shared configuration is not applied: ${(error as Error).message}`);
   }
   if (problems.length > 0) writeRunFile(refusalFile(context), problems.join('\n'));
   else rmSync(refusalFile(context), { force: true });
+  return isOutdated;
 }
 
 /** Returns why the parameters cannot be applied on this node, without applying them. @throws AgentError */

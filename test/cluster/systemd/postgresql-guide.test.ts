@@ -72,6 +72,7 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
     if (task.result?.state === 'fail')
       console.error(
         await holdfast('db status; holdfast status; holdfast history --all | tail -n 60').catch(String),
+        await reader.onAll('journalctl --no-pager -q -n 20 -u pg-backup.service').catch(String),
       );
   });
 

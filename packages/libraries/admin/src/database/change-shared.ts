@@ -3,7 +3,7 @@ import { editConfiguration } from '../configuration/edit-configuration.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 import { parametersOf } from './read-databases.ts';
-import { nodesIn, problemsIn, runOnNodes } from './setup-steps.ts';
+import { nodesIn, problemsIn, runOnNodes, type StepOutcome } from './setup-steps.ts';
 
 /** A parameter of the agent from which it writes the configuration files of every node. */
 export type SharedParameter = 'settings' | 'hba' | 'replication_password';
@@ -51,13 +51,15 @@ export async function changeShared(
   });
 }
 
-/** Returns the settings that wait for a restart, as the instances report them after `before`. */
-export async function pendingAfter(procedure: DatabaseProcedure, before: DatabaseState): Promise<string[]> {
-  const { reports } = await procedure.step('reading the pending settings', {
-    missing: (now) => {
-      const stale = now.nodes.find((node) => now.reportOf(node)?.atMs === before.reportOf(node)?.atMs);
-      return stale && `${stale} has not reported its settings yet`;
+/** Asks the servers which settings wait for a restart. Their reports may still be older than a change. */
+export async function pendingSettings(procedure: DatabaseProcedure): Promise<string[]> {
+  let outcomes: StepOutcome<string[]>[] = [];
+  await procedure.step('reading the pending settings', {
+    missing: async (now) => {
+      const serving = now.nodes.filter((node) => now.reportOf(node)?.role !== 'stopped');
+      outcomes = await runOnNodes(procedure, serving, 'pending', {});
+      return problemsIn(outcomes);
     },
   });
-  return [...new Set(reports.flatMap(({ pendingRestart = [] }) => pendingRestart))];
+  return [...new Set(outcomes.flatMap((each) => (each.problem === undefined ? each.value : [])))];
 }

@@ -1,4 +1,4 @@
-import { changeShared, parametersOf, pendingAfter, requireShared } from '@holdfast/admin';
+import { changeShared, parametersOf, pendingSettings, requireShared } from '@holdfast/admin';
 import { formatSharedSettings, HoldfastError, parseSharedSetting, sharedSettingsIn } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
@@ -41,14 +41,14 @@ export class DbSettings extends DatabaseCommand {
       for (const name of reset)
         if (!settings.delete(name.toLowerCase())) throw procedure.refusal(`${name} is not a shared setting`);
       for (const [name, value] of given) settings.set(name, value);
-      const applied = await changeShared(procedure, state, {
+      const { nodes } = await changeShared(procedure, state, {
         name: 'settings',
         value: formatSharedSettings(settings),
         dryRun,
       });
       if (dryRun) return this.printLines('the change is valid; nothing was applied');
-      this.printLines(`reloaded on ${applied.nodes.join(', ')}`);
-      pendingRestart = await pendingAfter(procedure, applied);
+      this.printLines(`reloaded on ${nodes.join(', ')}`);
+      pendingRestart = await pendingSettings(procedure);
       if (pendingRestart.length > 0)
         this.printLines(`pending until holdfast db restart: ${pendingRestart.join(', ')}`);
     });
