@@ -137,6 +137,8 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
   test('take a backup, and show its age', async () => {
     reader.replacements.set('/mnt/backup', '/mnt/shared/backup');
     await cluster.machine('m1').type('install -d -o postgres /mnt/shared/backup; chmod 755 /mnt/shared');
+    // These pages prolong the checkpoint that follows the switchover, so the backup begins before its end.
+    await sql('create table ballast as select generate_series(1, 300000)');
     await reader.follow('postgresql-backups.md', 'Set up the backups');
     await shows('db status', /archive_command is failing/);
     reader.replacements.set('primary', await primary());
