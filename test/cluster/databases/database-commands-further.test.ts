@@ -59,7 +59,11 @@ for (const subject of [POSTGRES, MARIADB]) {
       expect(await run(primary, 'db switchover --dry-run')).toContain(`to ${other.name}`);
       await cluster.configure(`location rather ${clone} role=Promoted 5000: ${primary.name}`);
       await refuses('db switchover', 'would move the primary back');
+      // The agent reads a ban only now and then, so it could otherwise report the mark after the deletion.
+      const isMarked = async () => (await primary.holdfast('db status')).includes('never promoted');
+      await until('the mark of the banned replica', 60_000, isMarked);
       await primary.holdfast('configure delete never rather');
+      await until('the end of the mark', 60_000, async () => !(await isMarked()));
       for (const what of ['maintenance on', `node maintenance ${replica.name}`]) {
         // Commits did not wait for the banned replica. Until they do, the primary is safe to lose without it.
         await awaitHealthy();
