@@ -13,7 +13,6 @@ import type { AgentFacts } from './agent-metadata-cache.ts';
 import { type OperationDigests, operationDigests } from './operation-digests.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 
-/** A successful reload is recorded as a start with the new parameters, a failed one as a failed monitor. */
 const RELOADS: ReadonlySet<string> = new Set(['reload', 'reload-agent']);
 
 /** Identifies one execution of an operation for its history record. */
@@ -56,8 +55,8 @@ export class OperationHistory {
     const failed =
       hasFailed(result.opStatus, result.rcCode, requested.targetRc) && !isConclusiveProbe(requested, result);
     const { id } = this.resource;
-    const reloaded = failed ? 'monitor' : 'start';
-    const executed = RELOADS.has(requested.operation) ? { ...requested, operation: reloaded } : requested;
+    const isReload = RELOADS.has(requested.operation);
+    const executed = isReload ? { ...requested, operation: this.#recordedReload(failed) } : requested;
     const { operation, intervalMs } = executed;
     const make = (recordId: string) => this.#make(recordId, executed, result, wallSeconds);
     this.#adoptPersisted(result);
@@ -76,7 +75,21 @@ export class OperationHistory {
       if (intervalMs === 0) this.#put(make(`${id}_last_0`));
     } else {
       this.#put(make(intervalMs > 0 ? `${id}_${operation}_${intervalMs}` : `${id}_last_0`));
+      if (isReload) this.#started = operationDigests(executed.action, executed, this.#facts);
     }
+  }
+
+  /**
+   * Returns the operation that a reload is recorded as. Its record replaces the one that gives the instance its role,
+   * so it must give the same role. A recurring monitor shows the role only until it is cancelled.
+   */
+  #recordedReload(failed: boolean): string {
+    if (failed) return 'monitor';
+    const last = this.#records.get(`${this.resource.id}_last_0`);
+    if (last?.opStatus !== OP_STATUS.done) return 'start';
+    const isPromoted =
+      last.operation === 'promote' ? last.rcCode === OCF.ok : stateOfExitCode(last.rcCode)?.promoted;
+    return isPromoted ? 'promote' : 'start';
   }
 
   /**
