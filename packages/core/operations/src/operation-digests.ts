@@ -19,6 +19,14 @@ const DIGESTED: ReadonlySet<string> = new Set([
 ]);
 
 /**
+ * Returns whether an operation's record decides between a reload and a restart, for which it needs the agent's metadata.
+ * A probe keeps the digests of the start.
+ */
+export function needsMetadata(operation: string): boolean {
+  return DIGESTED.has(operation) && operation !== 'monitor';
+}
+
+/**
  * Computes the digests of an operation's parameters in the CIB's format. `op-digest` covers all of them, plus the
  * timeout of a recurring operation. `op-restart-digest` covers those that cannot be reloaded, listed in
  * `op-force-restart`. `op-secure-digest` omits the private ones, listed in `op-secure-params`.

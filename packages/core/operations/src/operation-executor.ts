@@ -24,6 +24,7 @@ import type { MemberFacts } from './member-facts.ts';
 import * as check from './migration-check.ts';
 import { scheduleNextRun, standInResult } from './monitor-delay.ts';
 import { MonitorScheduler } from './monitor-scheduler.ts';
+import { needsMetadata } from './operation-digests.ts';
 import { logNotification, logOperation } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { probeOf } from './persisted-resource.ts';
@@ -371,7 +372,7 @@ export class OperationExecutor {
         attributes,
       },
     });
-    if (job.operation === 'start') this.#agents.request(resource);
+    if (needsMetadata(job.operation)) this.#agents.request(resource);
   }
 
   /** Handles a fence agent's result. Returns false if the run does not belong to a fence device resource. */
