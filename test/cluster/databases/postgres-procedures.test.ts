@@ -46,18 +46,18 @@ describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's lay
   test.skipIf(!hasPgBackRest)('create a replica with pgBackRest', async () => {
     const repository = mkdtempSync(join(tmpdir(), 'pgbackrest-'));
     onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
-    const settings = `[main]\npg1-path=${DEBIAN_DATA}\n[global]\nrepo1-path=${repository}\nlock-path=/run/postgresql\nlog-level-file=off\nstart-fast=y\n`;
+    const settings = `[pg]\npg1-path=${DEBIAN_DATA}\n[global]\nrepo1-path=${repository}\nlock-path=/run/postgresql\nlog-level-file=off\nstart-fast=y\n`;
     // pgBackRest reads /etc/pgbackrest.conf, so give each host its own /etc.
     const configure = `set -e; cp -a /etc /run/etc; printf %s "$0" > /run/etc/pgbackrest.conf
       mount --bind /etc/postgresql /run/etc/postgresql; mount --rbind /run/etc /etc
       install -d -o postgres ${repository}
-      printf '%s\\n' archive_mode=on "archive_command='pgbackrest --stanza=main archive-push %p'" >> /etc/postgresql/15/main/postgresql.conf`;
+      printf '%s\\n' archive_mode=on "archive_command='pgbackrest --stanza=pg archive-push %p'" >> /etc/postgresql/15/main/postgresql.conf`;
     for (const each of databases.nodes) await each.script(configure, settings);
     await databases.follow('Create replicas with a backup tool', cluster.machine('m1'));
     await cluster.machine('m1').holdfast('resource restart pg', 120_000);
     const [primary, replica] = await databases.healthy();
     for (const command of ['stanza-create', 'backup'])
-      await primary.script(`runuser -u postgres -- pgbackrest --stanza=main ${command}`);
+      await primary.script(`runuser -u postgres -- pgbackrest --stanza=pg ${command}`);
     await primary.holdfast(`db reinit ${replica.name}`, 120_000);
     await expectRows('1');
     expect(await databases.sql(replica, 'show restore_command')).toContain(`--pg1-path=${DEBIAN_DATA} `);
