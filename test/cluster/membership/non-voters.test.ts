@@ -118,7 +118,8 @@ describe('a cluster with many non-voters', () => {
     await until('the loss of the last voter', 30_000, async () =>
       (await clientOf(member(0)).status()).nodes.every(({ links }) => links.every(({ up }) => !up)),
     );
-    expect(await holdfast(0, 'status', '--all')).toContain('stop the daemon on all nodes but one');
+    // The status suggests a forced recovery only after ten minutes.
+    expect(await holdfast(0, 'status', '--all')).toMatch(/^(?!.*cluster recover).*NO QUORUM/s);
     const flags = ['--survivor', member(0).name, '--reason', 'test', '--yes', '--force'];
     await expect(holdfast(0, 'cluster', 'recover', ...flags)).rejects.toThrow(
       'of the other non-voting nodes',

@@ -105,3 +105,10 @@ test('a non-voter does not search for other voters while it receives the heartbe
   world.run(15_000);
   expect(searched()).not.toEqual([]);
 });
+
+test("a non-voter's advice on a forced recovery allows for the non-voters that it cannot see", () => {
+  const world = cluster(7);
+  for (const name of NAMES.slice(0, 3)) world.kill(name, false);
+  world.run(610_000);
+  expect(world.host('n6').node?.status()?.warnings.join()).toContain('stop the daemon on all nodes but one');
+});
