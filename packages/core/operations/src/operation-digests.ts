@@ -19,8 +19,8 @@ const DIGESTED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns whether an operation's record decides between a reload and a restart, for which it needs the agent's metadata.
- * A probe keeps the digests of the start.
+ * Returns whether an operation's record decides between a reload and a restart, for which it needs the agent's
+ * metadata. A probe keeps the digests of the start.
  */
 export function needsMetadata(operation: string): boolean {
   return DIGESTED.has(operation) && operation !== 'monitor';

@@ -38,6 +38,7 @@ describe.each(PAIR)('an address that migrates from %s', (from) => {
     expect(operations).toEqual([
       `${from} migrate_to vip`,
       `${to} migrate_from vip`,
+      `${to} meta-data vip`,
       `${from} stop vip`,
       `${from} stop web`,
     ]);
