@@ -6,6 +6,7 @@ import {
   OP_STATUS,
   type OperationRecord,
   type ResourceHistory,
+  recordedReload,
   stateOfExitCode,
 } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
@@ -56,7 +57,8 @@ export class OperationHistory {
       hasFailed(result.opStatus, result.rcCode, requested.targetRc) && !isConclusiveProbe(requested, result);
     const { id } = this.resource;
     const isReload = RELOADS.has(requested.operation);
-    const executed = isReload ? { ...requested, operation: this.#recordedReload(failed) } : requested;
+    const reloadedAs = failed ? 'monitor' : recordedReload(this.#records.get(`${id}_last_0`));
+    const executed = isReload ? { ...requested, operation: reloadedAs } : requested;
     const { operation, intervalMs } = executed;
     const make = (recordId: string) => this.#make(recordId, executed, result, wallSeconds);
     this.#adoptPersisted(result);
@@ -77,19 +79,6 @@ export class OperationHistory {
       this.#put(make(intervalMs > 0 ? `${id}_${operation}_${intervalMs}` : `${id}_last_0`));
       if (isReload) this.#started = operationDigests(executed.action, executed, this.#facts);
     }
-  }
-
-  /**
-   * Returns the operation that a reload is recorded as. Its record replaces the one that gives the instance its role,
-   * so it must give the same role. A recurring monitor shows the role only until it is cancelled.
-   */
-  #recordedReload(failed: boolean): string {
-    if (failed) return 'monitor';
-    const last = this.#records.get(`${this.resource.id}_last_0`);
-    if (last?.opStatus !== OP_STATUS.done) return 'start';
-    const isPromoted =
-      last.operation === 'promote' ? last.rcCode === OCF.ok : stateOfExitCode(last.rcCode)?.promoted;
-    return isPromoted ? 'promote' : 'start';
   }
 
   /**

@@ -1,4 +1,6 @@
 import { replicatedDatabase, StackCluster } from '@holdfast/in-memory-cluster';
+import type { ClusterInformation } from '@holdfast/model';
+import { computePreview, previewLines } from '@holdfast/what-if';
 import { describe, expect, test } from 'vitest';
 
 const METADATA = `<resource-agent name="db"><parameters>
@@ -7,13 +9,13 @@ const METADATA = `<resource-agent name="db"><parameters>
 </parameters><actions><action name="reload-agent" timeout="20"/></actions></resource-agent>`;
 const MONITORS = 'op monitor interval=1s op monitor interval=900ms role=Promoted';
 
-function runningStack() {
+function runningStack(monitors = MONITORS) {
   const cluster = new StackCluster('property priority-fencing-delay=0');
   const setLevel = (level: number) =>
-    cluster.load(`primitive db ocf:test:db params level=${level} ${MONITORS}`, 4000);
+    cluster.load(`primitive db ocf:test:db params level=${level} ${monitors}`, 4000);
   cluster.metadata = METADATA;
   cluster.load(
-    replicatedDatabase().replace(/.*/, `primitive db ocf:test:db params level=1 ${MONITORS}`),
+    replicatedDatabase().replace(/.*/, `primitive db ocf:test:db params level=1 ${monitors}`),
     4000,
   );
   expect(cluster.primaries('db')).toEqual(['n1']);
@@ -75,4 +77,22 @@ test('instances that change their role after a restart of their daemons are stil
   cluster.load('location move dbs role=Promoted 1000: n2', 4000);
   setLevel(2);
   expect(roleChanges(cluster)).toEqual(['n1 demote db', 'n2 promote db']);
+});
+
+test('the preview of a reload keeps the role, even if no monitor of that role confirms it', () => {
+  const { cluster } = runningStack('op monitor interval=1s');
+  const { policy } = cluster;
+  const inputs: ClusterInformation[] = [];
+  cluster.policy = (input) => {
+    inputs.push(input);
+    return policy(input);
+  };
+  cluster.load('location other address 1: n3', 1000);
+  const now = inputs.at(-1)!;
+  const changed = JSON.parse(JSON.stringify(now).replace('"level","value":"1"', '"level","value":"2"'));
+  expect(previewLines(computePreview(now, changed))).toEqual([
+    'db reloads on n1',
+    'db reloads on n2',
+    'db reloads on n3',
+  ]);
 });

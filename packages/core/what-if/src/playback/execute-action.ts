@@ -1,4 +1,4 @@
-import type { GraphAction, OperationRecord } from '@holdfast/model';
+import { type GraphAction, type OperationRecord, recordedReload } from '@holdfast/model';
 import { actionDigest } from '@holdfast/policy-engine';
 import { countFailure } from '../events/count-failure.ts';
 import type { Modification } from '../events/modification.ts';
@@ -153,11 +153,11 @@ interface RecordInit {
 function makeRecord(init: RecordInit): OperationRecord {
   const { action, name, intervalMs, rcCode, expected, nowSeconds } = init;
   const { onNode = '', attributes } = action;
-  // A successful reload is recorded as a start.
-  const operation = action.operation === 'reload-agent' ? 'start' : action.operation;
-  const calls = init.editor.history(onNode, name)?.operations.map(({ callId }) => callId) ?? [];
+  const records = init.editor.history(onNode, name)?.operations ?? [];
   const failed = rcCode !== expected;
-  const callId = Math.max(0, ...calls) + 1;
+  const last = failed ? undefined : records.find(({ id }) => id === `${name}_last_0`);
+  const operation = action.operation === 'reload-agent' ? recordedReload(last) : action.operation;
+  const callId = Math.max(0, ...records.map((each) => each.callId)) + 1;
   // Transition number -1 makes the record sort after any pending operation.
   const transitionKey = `${callId}:-1:${expected}:${SIMULATION_UUID}`;
   const migrateSource = attributes['CRM_meta_migrate_source'];
