@@ -69,8 +69,8 @@ export function isAsConfigured({ state, service }: ResourceHealth): boolean {
  * stopped, because that invites a start by hand. A blocked one still counts as `down`, so that it raises an alert.
  */
 export function mayRunUnseen({ role, nodes, blocked, failed, mayRunOn }: ResourceReport): boolean {
-  // A resource that never ran because its agent is unusable is both blocked and failed.
-  return nodes.length === 0 && (role === 'Unknown' || (blocked && (!failed || mayRunOn !== undefined)));
+  // An older leader only marks such a resource as blocked. One whose agent was never usable is also marked as failed.
+  return nodes.length === 0 && (role === 'Unknown' || mayRunOn !== undefined || (blocked && !failed));
 }
 
 /** Returns whether the resource is known to run nowhere. */

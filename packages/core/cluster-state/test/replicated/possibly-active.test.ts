@@ -1,6 +1,7 @@
 // @module-tag system
 
 import { parseStatements } from '@holdfast/formats';
+import { headlineOf } from '@holdfast/health';
 import { CrmCluster, FENCING, NODES, service } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 
@@ -155,6 +156,14 @@ describe('an anonymous instance on a lost node', () => {
     cluster.fenceWorks = true;
     cluster.run(40_000);
     expect([cluster.status().tickets?.[0]?.usedBy, cluster.where('app')]).toEqual([[], []]);
+  });
+
+  test('is not called stopped once the other instances have stopped', () => {
+    const cluster = site(APPS, 'apps');
+    loseUnfenced(cluster);
+    changeTicket(cluster, { granted: 'false' });
+    cluster.run(6000);
+    expect(headlineOf(cluster.status())).toContain('is unknown: app. It may still be running on n3.');
   });
 
   test('is not counted as stopped by unsafe-recovery, which does not stop it', () => {

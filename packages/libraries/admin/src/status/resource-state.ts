@@ -59,10 +59,7 @@ export function mayStartAgain(status: StatusReport, id: string): boolean {
 }
 
 /** Returns true if a resource shown nowhere may still run on a node that was lost or left in maintenance. */
-export function mayStillRun({ nodes, blocked, failed, mayRunOn }: ResourceReport): boolean {
-  // An older leader only marks such a resource as blocked.
-  return nodes.length === 0 && (mayRunOn !== undefined || (blocked && !failed));
-}
+export const mayStillRun = mayRunUnseen;
 
 /** Returns true if an instance of the resource is promoted. */
 export function isPromoted(status: StatusReport, id: string): boolean {
