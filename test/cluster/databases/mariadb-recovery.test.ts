@@ -65,7 +65,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
   }
 
   /** Opens idle connections until the server refuses more. Administrators also take the reserved one. */
-  async function useUpConnections(node: Machine, user: 'application' | 'administrator'): Promise<void> {
+  async function useUpConnections(node: Machine, user: 'application' | 'administrator'): Promise<() => void> {
     const client = user === 'administrator' ? ROOT : cluster.database.client(node.options.addresses[0]);
     await query(node, `set global max_connections = ${MAX_CONNECTIONS}`);
     const sessions: ReturnType<Machine['spawnInteractive']>[] = [];
@@ -74,14 +74,18 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
       await pause(1000);
       if (node.poweredOn) await query(node, 'set global max_connections = 151').catch(() => undefined);
     });
-    // The agent's own connections come and go, and leave gaps.
-    for (let count = 0; count < 2 * MAX_CONNECTIONS; count++) {
+    const connect = () => {
       const session = node.spawnInteractive(...client);
       session.stdin?.on('error', () => undefined);
       sessions.push(session);
+    };
+    // The agent's own connections come and go, and leave gaps.
+    for (let count = 0; count < 2 * MAX_CONNECTIONS; count++) {
+      connect();
       await pause(60);
     }
     await expect(node.exec(...client, '-e', 'select 1')).rejects.toThrow('Too many connections');
+    return connect;
   }
 
   /** Makes the replicas miss commits, runs `damage` on the primary, and expects one rebuild at a time. */
@@ -189,9 +193,17 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
 
   test('does not restart servers that have no free connection, and warns', async () => {
     const before = await serverPids();
-    await Promise.all([primary, replicas[0]].map((node) => useUpConnections(node, 'administrator')));
-    for (const { name } of [primary, replicas[0]])
-      await prints(primary, 'status', `${name}: too many connections`);
+    const crowded = [primary, replicas[0]];
+    const connectors = await Promise.all(crowded.map((node) => useUpConnections(node, 'administrator')));
+    // A monitor that was connected all that time frees its connection afterwards.
+    const refill = setInterval(() => {
+      for (const connect of connectors) connect();
+    }, 1000);
+    try {
+      for (const { name } of crowded) await prints(primary, 'status', `${name}: too many connections`);
+    } finally {
+      clearInterval(refill);
+    }
     await pause(10_000);
     await cluster.awaitCommit(5000);
     expect((await cluster.databaseStatus()).safeToLose).not.toContain(primary.name);
