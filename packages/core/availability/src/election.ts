@@ -7,6 +7,8 @@ export interface Candidate extends Omit<ServiceStanding, 'id'> {
 
 /** The score of a holder in maintenance. It cannot give way, so it outranks every placement score. */
 export const PINNED_SCORE = Number.MAX_SAFE_INTEGER;
+/** The score of a drained node. It gives way as soon as it hears a peer, so that peer must not give way to it. */
+export const DRAINED_SCORE = Number.MIN_SAFE_INTEGER;
 
 /**
  * Chooses the node that runs a service, among the nodes in contact (rule 30). Every node that has the same standings

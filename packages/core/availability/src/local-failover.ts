@@ -7,7 +7,7 @@ import type { ServiceStanding, Standings } from '@holdfast/protocol';
 import { isProbe } from '@holdfast/transition';
 import { findAbsent } from './absent-peers.ts';
 import { AddressProbes } from './address-probes.ts';
-import { type Candidate, elect, PINNED_SCORE } from './election.ts';
+import { type Candidate, DRAINED_SCORE, elect, PINNED_SCORE } from './election.ts';
 import { LocalFamily } from './local-family.ts';
 import type { LocalNode, LocalRole } from './local-node.ts';
 import { PeerStandings } from './peer-standings.ts';
@@ -201,7 +201,9 @@ export class LocalFailover implements TimedPart {
       mesh.isLeaf(options.name) &&
       [...replica.state.members.keys()].some((name) => name !== options.name && mesh.isLeaf(name));
     const abstains = isUninformed || (!holds && this.#mayBeExclusive(id));
-    return { id, holds, score: abstains ? null : (suitability?.score ?? null) };
+    const score = abstains ? null : (suitability?.score ?? null);
+    const isDrained = replica.state.drain.standbyNode === options.name;
+    return { id, holds, score: isDrained && score !== null ? DRAINED_SCORE : score };
   }
 
   /** Returns true if this node knows that its configuration is outdated, so the service may be exclusive by now. */

@@ -337,6 +337,18 @@ describe('the last node', () => {
     expect(cluster.timeUntil('vip', ['n2'], 30_000)).toBeLessThan(30_000);
   });
 
+  test('is the only one to give way when it is drained and meets the holder again', () => {
+    const cluster = withFirstDrained(FLOATING);
+    cluster.run(5000);
+    cluster.partition('n2');
+    cluster.run(4000);
+    expect(cluster.where('vip')).toEqual(PAIR);
+    cluster.takeChanges();
+    cluster.heal();
+    cluster.run(10_000);
+    expect(cluster.takeChanges().filter((line) => line.endsWith(' vip'))).toEqual(['n1 stop vip']);
+  });
+
   test.each([
     ['ignores a rule on the attribute of an exclusive clone', 'pingd', ['n2']],
     ['obeys a rule on any other missing attribute', 'frontend', []],
