@@ -68,6 +68,17 @@ colocation a -inf: mail crm\ncolocation b -inf: shop crm\ncolocation c -inf: sho
     expect(cluster.resource('crm')).toMatchObject({ blocked: true, managed: true, mayRunOn: ['n3'] });
   });
 
+  test('nor for a stopped service of lower priority that it is colocated with', () => {
+    const cluster = new StackCluster(
+      `node n1 utilization memory=64\nnode n3 utilization memory=64\nproperty placement-strategy=utilization
+${on('shop', 'n1', room(10))}\n${on('crm', 'n3', room(5))}\n${on('mail', 'n1', room(1))}
+colocation apart -inf: crm mail\nlocation only mail -inf: n3`,
+    );
+    expect(['shop', 'crm', 'mail'].map((id) => cluster.where(id))).toEqual([['n1'], ['n3'], []]);
+    cluster.loseUnfenced('n3');
+    expect(cluster.takeInterruptions()).toEqual([]);
+  });
+
   test('nor for a crashed service that depends on it', () => {
     const cluster = new StackCluster(`${on('db', 'n3')}\n${on('app', 'n1', 'meta migration-threshold=1')}
 ${on('batch', 'n2')}\norder db-first Mandatory: db app\ncolocation apart -inf: batch app

@@ -29,9 +29,10 @@ export function sortForPlacement(state: ClusterState): void {
   }
   nodes.sort((a, b) => compareEmptyNodes(state, a, b));
   // An instance that cannot move takes its capacity whatever its priority, so the others must see it taken.
-  const fixed = new Set(
-    state.allResources.flatMap((each) => (each.obstacle === undefined ? [] : each.top(true))),
-  );
+  // Nothing competes for a lost node's capacity, and what goes first takes its colocated resources along.
+  const isFixed = ({ obstacle, runningOn }: ResourceInstance) =>
+    obstacle !== undefined && runningOn.some(({ lost }) => !lost);
+  const fixed = new Set(state.allResources.filter(isFixed).map((each) => each.top(true)));
   state.resources.sort((a, b) => Number(fixed.has(b)) - Number(fixed.has(a)) || compare(a, b, tables, nodes));
 }
 
