@@ -102,6 +102,39 @@ ${monitored('small', 'utilization memory=1')}`,
   expect([cluster.where('big'), cluster.where('small')]).toEqual([[], ['n1']]);
 });
 
+describe('with room for one service on each of two nodes', () => {
+  const CAPACITIES = `node n1 utilization memory=1\nnode n2 utilization memory=0\nnode n3 utilization memory=1
+property placement-strategy=utilization`;
+  const sized = (id: string, priority: number) =>
+    monitored(id, `utilization memory=1 meta priority=${priority}`);
+
+  test('a broken agent gives no precedence to a resource that its own is colocated with', () => {
+    const cluster = new StackCluster(`${CAPACITIES}
+${sized('shop', 10)}\nlocation a shop 100: n3\n${sized('crm', 5)}\nlocation b crm 100: n1
+${sized('mail', 0)}\ncolocation apart -inf: crm mail`);
+    expect(['shop', 'crm', 'mail'].map((id) => cluster.where(id))).toEqual([['n3'], ['n1'], []]);
+    cluster.takeInterruptions();
+    cluster.brokenAgents.add('n1 crm');
+    cluster.run(10_000);
+    expect(cluster.takeInterruptions()).toEqual([]);
+    expect(['shop', 'crm', 'mail'].map((id) => cluster.where(id))).toEqual([['n3'], ['n1'], []]);
+  });
+
+  test.each([
+    ['a group', 'group stack disk db'],
+    ['constraints', 'colocation with inf: db disk\norder first Mandatory: disk db'],
+  ])('a resource that a broken agent holds through %s keeps its capacity', (_, link) => {
+    const cluster = withBroken(
+      `${CAPACITIES}\n${sized('big', 10)}\nlocation a big 100: n3
+${sized('disk', 0)}\n${monitored('db')}\n${link}`,
+      'db',
+    );
+    cluster.kill('n3', true);
+    cluster.run(8000);
+    expect(['big', 'disk', 'db'].map((id) => cluster.where(id))).toEqual([[], ['n1'], ['n1']]);
+  });
+});
+
 test('a node is fenced if a broken agent keeps another resource from giving up its ticket', () => {
   const cluster = new StackCluster(`${monitored('fs')}\n${monitored('app')}\ngroup shop fs app
 location home shop 100: n3\nrsc_ticket site main: fs loss-policy=stop`);

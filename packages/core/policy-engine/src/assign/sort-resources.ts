@@ -28,12 +28,7 @@ export function sortForPlacement(state: ClusterState): void {
     tables.set(resource, merged ?? resource.allowed);
   }
   nodes.sort((a, b) => compareEmptyNodes(state, a, b));
-  // An instance that cannot move takes its capacity whatever its priority, so the others must see it taken.
-  // Nothing competes for a lost node's capacity, and what goes first takes its colocated resources along.
-  const isFixed = ({ obstacle, runningOn }: ResourceInstance) =>
-    obstacle !== undefined && runningOn.some(({ lost }) => !lost);
-  const fixed = new Set(state.allResources.filter(isFixed).map((each) => each.top(true)));
-  state.resources.sort((a, b) => Number(fixed.has(b)) - Number(fixed.has(a)) || compare(a, b, tables, nodes));
+  state.resources.sort((a, b) => compare(a, b, tables, nodes));
 }
 
 function compareEmptyNodes(state: ClusterState, a: NodeInstance, b: NodeInstance): number {

@@ -7,6 +7,7 @@ import { Role } from '../state/role.ts';
 import { CAPACITY_SOURCE } from '../state/score-journal.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
+import { currentNode } from './current-node.ts';
 import { inHashTableOrder } from './hash-table-order.ts';
 import { instancesOf } from './instance-placement.ts';
 
@@ -19,24 +20,35 @@ import { instancesOf } from './instance-placement.ts';
 /** Limit on the colocated resources whose utilization is summed, since long chains would take quadratic time. */
 const MAX_COLOCATED = 1000;
 
-/** Resets every node's free capacity to its full capacity. */
+/** Resets every node's free capacity to what the instances that cannot move leave of it. */
 export function resetCapacities(state: ClusterState): void {
   for (const node of state.nodes) {
     node.capacityLeft.clear();
     for (const [name, value] of node.utilization) node.capacityLeft.set(name, value);
   }
+  for (const resource of state.allResources) {
+    const node = reservedNode(resource);
+    if (node !== undefined) addCapacity(node, resource, -1);
+  }
+}
+
+/** Returns the node on which an obstacle keeps a primitive. It takes its capacity there whatever its priority. */
+function reservedNode(resource: ResourceInstance): NodeInstance | undefined {
+  return resource.isPrimitive && resource.obstacle !== undefined ? currentNode(resource) : undefined;
 }
 
 /** Subtracts a resource's utilization, even if the node lacks it: an unmanaged resource may run anywhere. */
 export function consumeCapacity(node: NodeInstance, resource: ResourceInstance): void {
-  for (const [name, need] of resource.utilization) {
-    node.capacityLeft.set(name, (node.capacityLeft.get(name) ?? 0) - need);
-  }
+  if (node !== reservedNode(resource)) addCapacity(node, resource, -1);
 }
 
 export function releaseCapacity(node: NodeInstance, resource: ResourceInstance): void {
+  if (node !== reservedNode(resource)) addCapacity(node, resource, 1);
+}
+
+function addCapacity({ capacityLeft }: NodeInstance, resource: ResourceInstance, sign: 1 | -1): void {
   for (const [name, need] of resource.utilization) {
-    node.capacityLeft.set(name, (node.capacityLeft.get(name) ?? 0) + need);
+    capacityLeft.set(name, (capacityLeft.get(name) ?? 0) + sign * need);
   }
 }
 
@@ -138,7 +150,7 @@ function totalOf(parts: readonly ResourceInstance[]): Map<string, number> {
 /** Adds the primitives that would share a node with a colocated resource: of a clone or bundle, one instance. */
 function addParts(resource: ResourceInstance, parts: Set<ResourceInstance>): void {
   if (resource.isPrimitive) {
-    if (!resource.assigned) parts.add(resource);
+    if (!resource.assigned && reservedNode(resource) === undefined) parts.add(resource);
   } else if (resource.isGroup) {
     // With `collocated=false`, only the first member of a group has to be on the same node.
     const { children, isCollocated } = resource;
