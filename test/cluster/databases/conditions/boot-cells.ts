@@ -78,7 +78,16 @@ export function missingVolume({ volumes, coldTable }: Subject, volume: Volume, r
     const isUnused = !existsSync(mountPoint) || readdirSync(mountPoint).length === 0;
     trial.log(isUnused ? 'the volume is mounted' : 'the mount point has been filled');
     if (isUnused) renameSync(unmounted, mountPoint);
-    if (volume === 'tablespace') trial.afterwards = (next) => cluster.query(next, ...coldTable.drop);
+    if (volume !== 'tablespace') return;
+    trial.afterwards = async (next) => {
+      await cluster.query(next, ...coldTable.drop);
+      // A power loss before then keeps the server from starting, which is a known issue.
+      await until(
+        'the agents to notice the drop',
+        STEP_MS,
+        () => !nodes.some((each) => coldTable.isRequired?.(each)),
+      );
+    };
   };
 }
 

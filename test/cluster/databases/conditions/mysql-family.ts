@@ -1,4 +1,4 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
 import { pause, until } from '../../../harness/timing.ts';
@@ -128,6 +128,8 @@ function subjectOf(engine: Engine, settings: string, initialize: string): Omit<S
       read: 'select one from app.cold',
       files: 'space/app/cold.ibd',
       drop: ['drop table app.cold'],
+      isRequired: ({ disk }) =>
+        readFileSync(join(disk, 'mysql/holdfast-volumes'), 'utf8').includes('/srv/space'),
     },
     createForeign: `set -e; install -d -o mysql "$0"; ${initialize} > /srv/foreign.log 2>&1
 ${server} --datadir="$0" --log-bin=binlog --skip-networking --socket=/run/mysqld/foreign.sock >> /srv/foreign.log 2>&1 &

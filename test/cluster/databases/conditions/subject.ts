@@ -19,6 +19,8 @@ export interface Subject {
     readonly read: string;
     readonly files: string;
     readonly drop: readonly string[];
+    /** Returns whether the agent still requires the table's volume, if it learns of a drop only from a monitor. */
+    readonly isRequired?: (node: Machine) => boolean;
   };
   /** A shell script that creates another database with data of its own in the directory `$0`. */
   readonly createForeign: string;
