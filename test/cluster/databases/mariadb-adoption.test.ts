@@ -125,7 +125,12 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       await awaitHealthy();
       await holdfast(`db switchover --to ${primary.name} || true`);
       await awaitHealthy();
-      await sql(primary, 'insert into old.kept values (8)');
+      const gtid = await sql(primary, 'insert into old.kept values (8); select @@last_gtid');
+      // The record follows the primary with a delay. Until then, only a replica can reveal that the copy is old.
+      await until('the commit to be in the replication record', 90_000, async () => {
+        const options = await holdfast('tool cibadmin --query --scope crm_config');
+        return Number(/ since=[^/]*\/(\d+)/.exec(options)?.[1]) >= Number(gtid.split('-')[2]);
+      });
       await holdfast(`node standby ${replica.name} ${other.name}`);
       await whileStopped(() => primary.script('mv /srv/mysql /srv/mysql.real; mv /srv/mysql.old /srv/mysql'));
       await prints(
