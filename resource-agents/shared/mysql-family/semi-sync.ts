@@ -36,14 +36,8 @@ export async function reconcileSemiSync(
 ): Promise<void> {
   const { board, sql } = parts;
   const self = context.nodeName;
-  // Skip replicas without a completeness proof, which would block every failover while the record lists them.
-  const others = reports.filter(({ node, role }) => role === 'replica' && node !== self);
   const mode = context.parameters.synchronous;
-  const complete = others.flatMap(({ node, incomplete }) => (incomplete ? [] : node));
-  const candidates = synchronousCandidates(complete, reports, { mode, count: 1 });
-  const fit = others.filter(({ node, sync }) => candidates.includes(node) || sync === 'waits');
-  // A filtered replica is never promoted, but in strict mode no commit would succeed without it.
-  const running = fit.length === 0 && mode === 'strict' ? others.filter(isReportedFiltered) : fit;
+  const running = replicasToList(self, mode, reports);
   const replicas = running.map(({ node }) => node).sort();
   let state: ReplicationState = own;
   const hasReplica = !(await hasNoSemiSyncReplica(context, sql, state));
@@ -83,6 +77,21 @@ export async function reconcileSemiSync(
     } else await sql.query(context.flavor.statements.waitForReplicas(next.to.count > 0));
     state = await readReplicationState(sql);
   }
+}
+
+/** Returns the reports of the replicas that are to acknowledge the commits of `primary`. */
+export function replicasToList(
+  primary: string | undefined,
+  mode: replication.SynchronousMode,
+  reports: readonly replication.CopyReport[],
+): replication.CopyReport[] {
+  const others = reports.filter(({ node, role }) => role === 'replica' && node !== primary);
+  // Skip replicas without a completeness proof, which would block every failover while the record lists them.
+  const complete = others.flatMap(({ node, incomplete }) => (incomplete ? [] : node));
+  const candidates = synchronousCandidates(complete, reports, { mode, count: 1 });
+  const fit = others.filter(({ node, sync }) => candidates.includes(node) || sync === 'waits');
+  // A filtered replica is never promoted, but in strict mode no commit would succeed without it.
+  return mode === 'strict' && fit.every(isReportedFiltered) ? others.filter(isReportedFiltered) : fit;
 }
 
 /** Returns true if no semi-synchronous replica is connected, allowing time to reconnect if commits wait. */
