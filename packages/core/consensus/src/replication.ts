@@ -112,8 +112,10 @@ export function onAppendRefusal(core: Core, from: string, message: AppendRefusal
   const progress = core.peers.get(from);
   if (progress === undefined || progress.regressed) return;
   progress.lastReplyMs = core.nowMs;
+  // An append that has overtaken its predecessor is still missing, although the predecessor has been acknowledged.
+  const isMissing = message.previousIndex === progress.matchIndex && progress.inflight.length > 0;
   // Ignore a stale rejection: one for an index that the follower has since matched, or for an earlier probe.
-  if (progress.mode === 'snapshot' || message.previousIndex <= progress.matchIndex) return;
+  if (progress.mode === 'snapshot' || (message.previousIndex <= progress.matchIndex && !isMissing)) return;
   if (progress.mode === 'probe' && message.previousIndex !== progress.nextIndex - 1) return;
   const agreed = core.log.lastIndexWithTermAtMost(message.hintTerm, message.hintIndex);
   // If this index has been compacted, `sendToMember` falls back to a snapshot.

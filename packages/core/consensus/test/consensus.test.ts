@@ -116,4 +116,39 @@ describe('the Raft core', () => {
     world.advance(500);
     for (const machine of world.machines.values()) expect(machine.applied).toEqual(['large']);
   });
+
+  it.each(['the refusal', 'the acknowledgement'])(
+    'resends an entry that has overtaken its predecessor at once, if %s arrives first',
+    (first) => {
+      const world = cluster('a', 'b');
+      world.advance(3000);
+      const leader = world.running('leader');
+      const follower = world.running(leader.self === 'a' ? 'b' : 'a');
+      const sentBy = (member: typeof leader) => {
+        const { messages, persist } = member.takeOutputs();
+        if (persist) member.persisted(persist.token, world.nowMs);
+        return [...messages, ...member.takeOutputs().messages].map(({ message }) => message);
+      };
+      const appends = ['x', 'y'].flatMap((payload) => {
+        leader.propose([{ payload, bytes: 1 }], world.nowMs);
+        return sentBy(leader);
+      });
+      const replies = appends.toReversed().flatMap((append) => {
+        follower.receive(leader.self, append, world.nowMs);
+        return sentBy(follower);
+      });
+      expect(replies.map(({ type }) => type)).toEqual(['append-refusal', 'append-reply']);
+      if (first === 'the acknowledgement') replies.reverse();
+      for (const reply of replies) leader.receive(follower.self, reply, world.nowMs);
+      const resent = sentBy(leader).flatMap((message) => (message.type === 'append' ? message.entries : []));
+      expect(resent).toMatchObject([{ payload: 'y' }]);
+
+      // Copies of the refusal may arrive on other links. They cause at most one further attempt.
+      const refusal = replies.find(({ type }) => type === 'append-refusal')!;
+      leader.receive(follower.self, refusal, world.nowMs);
+      sentBy(leader);
+      leader.receive(follower.self, refusal, world.nowMs);
+      expect(sentBy(leader)).toEqual([]);
+    },
+  );
 });
