@@ -9,6 +9,8 @@ import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';
 
+/** Differs from the `sleep` that the init process of every host runs. */
+const HANG = 'sleep 987';
 /** A web server agent whose monitor hangs if /srv/hangs exists. The PID file is lost on power-off. */
 const AGENT = `#!/bin/sh
 pid=/run/site-$OCF_RESOURCE_INSTANCE.pid
@@ -29,7 +31,7 @@ END
     until python3 -c "import socket; socket.create_connection(('127.0.0.1', $OCF_RESKEY_port))" 2> /dev/null
     do sleep 0.1; done ;;
   stop) running && kill "$(cat $pid)"; rm -f $pid ;;
-  monitor) [ -e /srv/hangs ] && sleep 1000; running || exit 7 ;;
+  monitor) [ -e /srv/hangs ] && ${HANG}; running || exit 7 ;;
   *) exit 3 ;;
 esac
 exit 0`;
@@ -82,7 +84,7 @@ location news-here news 100: m2`);
         await back()
           .exec('ps', '-eo', 'args')
           .catch(() => '')
-      ).includes('sleep 1000\n'),
+      ).includes(`${HANG}\n`),
     );
     await pause(1000);
     const before = await pidOn(m1, 'web');
