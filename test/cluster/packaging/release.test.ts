@@ -2,7 +2,7 @@
 // @module-tag exclusive
 
 import { type ChildProcess, execFileSync, spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { buildDebianRoot, debianRoot } from '../../harness/containers/debian-root.ts';
@@ -109,6 +109,8 @@ describe.skipIf(reason)('a release, used as the manual says on a minimal Debian'
   afterAll(async () => {
     server?.kill('SIGKILL');
     spawnSync('gpgconf', ['--kill', 'all'], { env });
+    // The release deletes the unsigned RPM. Without the archive, later tests of this run build all packages again.
+    rmSync(join(ROOT, `dist/holdfast-${VERSION}-linux-x64.tar.gz`), { force: true });
     await cluster.close();
   });
 
