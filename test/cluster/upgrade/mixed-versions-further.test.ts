@@ -3,8 +3,10 @@
 // It builds a release.
 
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../harness/paths.ts';
+import { until } from '../../harness/timing.ts';
 import { DatabaseCluster } from '../databases/fixtures/database-cluster.ts';
 import { holdfastMariadb } from '../databases/fixtures/holdfast-mariadb.ts';
 import { holdfastPostgres } from '../databases/fixtures/holdfast-postgres.ts';
@@ -18,11 +20,11 @@ testRollingUpgrade('default', { detectionTimeoutMs: undefined });
 testUpgradeOfPair(FIRST);
 
 const DATABASES = [
-  { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres` },
-  { name: 'MariaDB', database: holdfastMariadb, server: '/usr/sbin/mariadbd' },
+  { name: 'PostgreSQL', id: 'pg', database: holdfastPostgres, server: `${PROGRAMS}/postgres` },
+  { name: 'MariaDB', id: 'db', database: holdfastMariadb, server: '/usr/sbin/mariadbd' },
 ];
 
-for (const { name, database, server } of DATABASES) {
+for (const { name, id, database, server } of DATABASES) {
   const skipReason = reason ?? (existsSync(server) ? undefined : `${server} is not installed`);
   if (skipReason) console.warn(`an upgrade with ${name}: skipped, ${skipReason}`);
 
@@ -43,8 +45,25 @@ for (const { name, database, server } of DATABASES) {
       if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
     });
 
+    /**
+     * A replica gets its promotion score one monitor after commits have begun to wait for it. A primary that restarts
+     * before then can be back first, and is promoted again.
+     */
+    async function awaitSuccessor(): Promise<void> {
+      const primary = await databases.ready();
+      const replicas = cluster.machines.filter((machine) => machine.name !== primary);
+      await until('the promotion scores of the replicas', 60_000, async () => {
+        const scores = replicas.map((machine) => {
+          const command = join(machine.options.directory, 'state/commands/crm_attribute');
+          return machine.script(`${command} -l reboot -N ${machine.name} -n master-${id} -G -q || true`);
+        });
+        return (await Promise.all(scores)).every((score) => Number(score) > 0);
+      });
+    }
+
     /** Takes a step while clients write, and returns the node of the primary afterwards. */
     async function underLoad(step: () => Promise<unknown>): Promise<string> {
+      await awaitSuccessor();
       const { lost } = await databases.underWriteLoad(async () => {
         await step();
         await cluster.settled();
