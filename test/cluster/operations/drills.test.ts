@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DrillKind, DrillReport } from '../../../packages/libraries/client/src/index.ts';
+import { missingLines, readGuide, stepsOf } from '../../harness/guide-steps.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
@@ -77,6 +78,24 @@ rsc_defaults resource-stickiness=1
     const longestMs = Math.max(...report.silences.map(({ lastedMs }) => lastedMs));
     // The virtual IP is back before the service that listens on it.
     expect(longestMs).toBeGreaterThan((cluster.observer?.longestSilenceMs(beganMs) ?? 0) - 500);
+    await expectRestored(home);
+  });
+
+  test('the commands of the guide print what it shows', async () => {
+    const home = await cluster.holderOf('web');
+    const undated = (text: string) => text.replace(/\d{8}T\d{6}|\d{4}-\d\d-\d\d \d\d:\d\d/g, 'DATE');
+    const section = undated(readGuide('drills.md', 'Run a drill'))
+      .replaceAll('192.0.2.10:80', `${VIRTUAL_IP}:8080`)
+      .replace(/service(?=[ -])/g, 'site')
+      .replaceAll('address stops', 'vip stops')
+      .replaceAll('server stops', 'web stops');
+    const steps = stepsOf(section);
+    expect(steps).toHaveLength(2);
+    await until('a forecast', 20_000, async () => (await cluster.status()).forecast);
+    for (const step of steps) {
+      const output = await cluster.machine(step.node).holdfast(step.command.replace('holdfast ', ''), 90_000);
+      expect(missingLines(step, undated(output)), output).toEqual([]);
+    }
     await expectRestored(home);
   });
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { GuideReader } from '../../harness/containers/guide-reader.ts';
 import { installedMachinesSkipReason, SystemdCluster } from '../../harness/containers/systemd-cluster.ts';
+import { missingLines, readGuide, stepsOf } from '../../harness/guide-steps.ts';
 import { POSTGRES_VERSION } from '../../harness/postgres-version.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
 import { until } from '../../harness/timing.ts';
@@ -87,6 +88,16 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
     await healthy();
     expect(await holdfast('db check')).not.toContain('!');
     expect(await holdfast(`db create --address ${VIRTUAL_IP}`)).toContain('The password is unchanged');
+  });
+
+  test('show the replication of a healthy database', async () => {
+    // The positions and the lag change with each commit of the client.
+    const steady = (text: string) =>
+      text.replace(/\d+:\w+\/\w+/g, 'POSITION').replace(/\S+ \w+,(?= \S+ s behind)/g, 'LAG,');
+    const [step] = stepsOf(steady(readGuide('databases.md', 'Check replication')));
+    if (!step) throw new Error('the section has no command');
+    const output = await cluster.machine(step.node).type(step.command);
+    expect(missingLines(step, steady(output)), output).toEqual([]);
   });
 
   test('change settings and rules on all nodes', async () => {
@@ -194,7 +205,8 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
     answers.length = 0;
     await expectCommits();
     await healthy();
-    await holdfast('db switchover');
+    reader.replacements.set('m2', (await primary()) === 'm2' ? 'm3' : 'm2');
+    await reader.follow('databases.md', 'Planned work');
     await expectCommits();
     expect(await cluster.machine('m2').type(`ls /var/lib/postgresql/${POSTGRES_VERSION}`)).toContain(
       'main.old',
