@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
@@ -110,10 +110,18 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
   test('whose initdb was interrupted is initialized again, but never if it contains data', async () => {
     const half = { ...parameters, pgdata: join(agents.directory, 'half') };
     sh(`install -d -o postgres ${half.pgdata} ${half.pgdata}/lost+found`);
-    const cut = await agents.run('database', 'start', half, { timeoutMs: 700 });
+    // initdb runs the `postgres` in its own directory. This one hangs after the bootstrap, however fast the host is.
+    const bindir = join(agents.directory, 'hanging');
+    sh(`install -d ${bindir}; cp ${PROGRAMS}/initdb ${PROGRAMS}/pg_ctl ${bindir}`);
+    const hang = 'while [ -e "$0" ]; do sleep 0.1; done; exit 1';
+    const postgres = `#!/bin/sh\nif [ "$1" = --single ]; then ${hang}; fi\nexec ${PROGRAMS}/postgres "$@"\n`;
+    writeFileSync(join(bindir, 'postgres'), postgres, { mode: 0o755 });
+    const cut = await agents.run('database', 'start', { ...half, bindir }, { timeoutMs: 5000 });
+    rmSync(bindir, { recursive: true });
     expect(cut.rcCode).toBe(1);
     const unset = await agents.expectCode('database', 'start', { ...half, initdb: 'no' }, 2);
-    expect(unset.exitReason).toMatch(/was interrupted|is not a PostgreSQL data directory/);
+    expect(unset.exitReason).toContain('was interrupted');
+    expect(existsSync(join(half.pgdata, 'holdfast-initdb/PG_VERSION'))).toBe(true);
     await agents.expectCode('database', 'start', half, 0);
     await agents.expectCode('database', 'stop', half, 0);
     // Simulate a manual initdb that was killed early.
