@@ -2,7 +2,8 @@
 
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { portOf } from '../../../packages/programs/lab/src/machines/virtual-switch.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
@@ -135,6 +136,37 @@ describe.skipIf(reason)('PostgreSQL, an application and its address', { timeout:
     for (const other of others) await other.script('rm /srv/unstartable-worker');
     await cluster.machine(node).holdfast('resource cleanup');
     await cluster.settled();
+  });
+
+  test.each(['front', 'vip'])('recover from crashes while the node of %s has no uplink', async (address) => {
+    // The examples use this agent. The fixture's IPaddr2 does not check the link, which is a known issue.
+    await cluster.configure(
+      `primitive vip ocf:holdfast:vip params ip=${VIRTUAL_IP} op monitor interval=10s timeout=20s`,
+    );
+    await cluster.settled();
+    await databases.ready();
+    const node = await holder(address);
+    const setUplink = (state: 'up' | 'down') =>
+      cluster.network.run('ip', 'link', 'set', portOf(cluster.machine(node), 'public'), state);
+    await setUplink('down');
+    onTestFinished(async () => {
+      await setUplink('up');
+      await cluster.machine(node).holdfast('resource cleanup');
+      await databases.repair(node);
+    });
+    await expectOrders();
+    expect([await holder('front'), await holder('vip')]).not.toContain(node);
+
+    const host = await holder('app');
+    const pid = await pidOf(host, 'app');
+    await cluster.machine(host).exec('kill', '-9', pid);
+    await until('a restart', PROMISE_MS, async () => (await pidOf(await holder('app'), 'app')) !== pid);
+    await expectOrders();
+    await databases.killServer(await databases.ready());
+    await expectOrders();
+    expect([await holder('front'), await holder('vip')]).not.toContain(node);
+    const status = await cluster.machine(host).holdfast('status');
+    expect(status).toMatch(new RegExp(`failed on ${node} .*\\s+the link of eth2 is down`));
   });
 
   describe('beside a replica that cannot be fenced', () => {
