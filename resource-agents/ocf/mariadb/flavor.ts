@@ -6,6 +6,7 @@ import type { Context, Flavor, Source, SqlClient } from '../../shared/mysql-fami
 import { setAsideBinaryLogs } from '../../shared/mysql-family/rebuild.ts';
 import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
+import { expiryOptions } from './binary-logs.ts';
 import {
   includes,
   newestOf,
@@ -18,9 +19,6 @@ import { lostCommits, mayBeErrant, prepareAdoptedData, reconcileEmpty, undoEmpty
 import { isPositionDurable, type MariadbState, readState } from './read-state.ts';
 import { seeding } from './seeding.ts';
 import { readStoppedPosition } from './stopped-position.ts';
-
-/** Default binary log retention in seconds. A replica that was down for longer must be rebuilt. */
-const BINLOG_RETENTION_SECONDS = 7 * 86_400;
 
 /** How the common code operates a MariaDB server. */
 export const MARIADB: Flavor<MariadbState> = {
@@ -69,10 +67,8 @@ export const MARIADB: Flavor<MariadbState> = {
     await setAsideBinaryLogs(context);
     return { program: 'mariadb-install-db', args: ['--skip-test-db'] };
   },
-  requiredOptions: (fromFile) => [
-    ...(/^--(binlog-)?expire-logs/m.test(fromFile)
-      ? []
-      : [`--binlog-expire-logs-seconds=${BINLOG_RETENTION_SECONDS}`]),
+  requiredOptions: (context, fromFile) => [
+    ...expiryOptions(context, fromFile),
     ...FOREIGN_ENTRIES.map((name) => `--ignore-db-dirs=${name}`),
     '--log-slave-updates=ON',
     '--gtid-strict-mode=ON',
@@ -95,7 +91,7 @@ export const MARIADB: Flavor<MariadbState> = {
     );
   },
   inspectStopped: readStoppedPosition,
-  prepareData: (_context, { sql }, state) => prepareAdoptedData(sql, state).then(() => true),
+  prepareData: (context, { sql }, state) => prepareAdoptedData(context, sql, state).then(() => true),
 
   readState,
   replicateFrom,

@@ -2,6 +2,7 @@ import { replication } from '@holdfast/agent-sdk';
 import type { Context, ServerPair, SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { FIRST_REPLICA_ID, replicaServerId } from '../../shared/mysql-family/server.ts';
 import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
+import { keepBinaryLogs } from './binary-logs.ts';
 import { binlogStateAt, countBehind, includes, primaryIdsIn } from './gtid.ts';
 import { type MariadbState, readState } from './read-state.ts';
 
@@ -46,8 +47,10 @@ export async function undoEmpty(
     `resetting the binary log: the errant transactions ${errant.join(', ')} have changed no data`,
   );
   const sql = new Sql(context);
+  await sql.query('stop slave sql_thread');
+  await keepBinaryLogs(context, sql);
   // After a further write, the log stays, and the last statement fails.
-  await sql.query(`stop slave sql_thread;
+  await sql.query(`
     execute immediate if(@@global.gtid_binlog_state = ${quoted(binlogState)}, 'reset master', 'do 0');
     set global gtid_binlog_state=${quoted(binlogStateAt(binlogState, applied))}`);
   return true;
@@ -84,11 +87,16 @@ export function lostCommits(
  * Prepares data from outside the cluster. A restored backup, or a replica that did not log what it replicated, gets a
  * new binary log. Its own has a gap, and shows another history than the server's position.
  */
-export async function prepareAdoptedData(sql: SqlClient, state: MariadbState): Promise<void> {
+export async function prepareAdoptedData(
+  context: Context,
+  sql: SqlClient,
+  state: MariadbState,
+): Promise<void> {
   const { position, binlogState, gtid } = state;
   // The server cannot replicate while it remembers a relay log with another name than the agent's.
   if (primaryIdsIn(position).length === 0) await sql.query('reset slave');
   const isLogNeeded = binlogState !== '' && (primaryIdsIn(position).length > 0 || state.isOriginal);
   if (isLogNeeded || includes(binlogState, gtid)) return;
+  await keepBinaryLogs(context, sql);
   await sql.query(`reset master; set global gtid_binlog_state=${quoted(binlogStateAt(binlogState, gtid))}`);
 }

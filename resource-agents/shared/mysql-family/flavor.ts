@@ -67,7 +67,7 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   /** Returns the command that initializes the empty data directory, and a `script` to delete afterwards. */
   prepareInstallation(context: Context): Promise<{ program: string; args: string[]; script?: string }>;
   /** Returns the server options that replication depends on, given those of the configuration file. */
-  requiredOptions(fromFile: string): string[];
+  requiredOptions(context: Context, fromFile: string): string[];
   /** Returns the value of `event_scheduler` that the DBA wants, given that of the options. */
   eventScheduler(context: Context, configured: string | undefined): string;
   /** Removes stored settings that would override these command-line options. */

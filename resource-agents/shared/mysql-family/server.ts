@@ -183,7 +183,7 @@ function requiredOptions(context: Context, own: string): string[] {
     '--read-only=ON',
     // Scheduled events can write despite read_only, so the scheduler is started only on promotion.
     ...(wantsEvents(context, own) ? ['--event-scheduler=OFF'] : []),
-    ...context.flavor.requiredOptions(own),
+    ...context.flavor.requiredOptions(context, own),
   ];
 }
 
