@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { AgentError, NotInstalledError } from '@holdfast/agent-sdk';
 import { Addresses } from '../../shared/mysql-family/addresses.ts';
 import { findProgram, logFile, makeEmptyDatabase } from '../../shared/mysql-family/data-directory.ts';
-import { runFile, type Seeding } from '../../shared/mysql-family/flavor.ts';
+import { runFile, type Seeding, type SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { finishSeeding, seedProcess } from '../../shared/mysql-family/seed-replica.ts';
 import { killServer, startServer } from '../../shared/mysql-family/server.ts';
 import { Sql } from '../../shared/mysql-family/sql.ts';
@@ -10,6 +10,7 @@ import { signalAll } from '../../shared/processes/server-processes.ts';
 import { locateInHistory, readBackupInfo, requireKnownSource } from './backup-position.ts';
 import { receiveBackup } from './backup-receiver.ts';
 import { startSenders, stopSenders } from './backup-sender.ts';
+import { copyProblem, memoryProblem } from './copy-limits.ts';
 import {
   clearRestoreIfCaughtUp,
   clearRestoreMark,
@@ -30,7 +31,12 @@ import {
 
 /** Builds a replica with `create_replica_command`, `mariadb-backup` or a dump, whichever works first. */
 export const seeding: Seeding = {
-  programs: [['mariadb-install-db'], ['mariadb-dump', 'mariadb-backup']],
+  programs: [
+    ['mariadb-install-db'],
+    ['mariadb-dump', 'mariadb-backup'],
+    ['mariadb-binlog', 'mariadb-backup'],
+  ],
+  copyProblem,
   copy,
   hasCopy: (context: Context) => stagedBackup(context) !== undefined,
   forgetCopy: unstageBackup,
@@ -47,6 +53,7 @@ async function copy(
   recordFailure: (message: string) => void,
 ): Promise<void> {
   const { create_replica_command: command, backup_port: port } = context.parameters;
+  await refuseMemoryTables(new Sql(context, address));
   const tryMethod = (method: StagedBackup['method']) =>
     restoreBackup(context, address, method).then(
       () => true,
@@ -95,7 +102,14 @@ async function restoreBackup(
     // Kill any processes left behind by the command, because they could still write to the directory.
     signalAll(seedProcess(context).strays(), 'SIGKILL');
   }
+  // One may have been created during the transfer.
+  await refuseMemoryTables(primary);
   await stageBackup(context, { method, position, ...(await locateInHistory(primary, position)) });
+}
+
+async function refuseMemoryTables(primary: SqlClient): Promise<void> {
+  const problem = await memoryProblem(primary);
+  if (problem) throw new AgentError(problem);
 }
 
 async function install(context: Context): Promise<boolean> {

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { AgentError } from '@holdfast/agent-sdk';
 import type { SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { type Context, runFile, type Seeding } from '../../shared/mysql-family/flavor.ts';
+import { nameTables } from '../../shared/mysql-family/inexact-tables.ts';
 import { finishSeeding, isSeeding, TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
 import { startServer, stopServer } from '../../shared/mysql-family/server.ts';
 import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
@@ -22,7 +23,7 @@ const STEP = { copied: 'copied', restarted: 'restarted' } as const;
 export const seeding: Seeding = {
   programs: [],
   seriesOf,
-  copyProblem: findUnclonableTables,
+  copyProblem: (_context, source) => findUnclonableTables(source),
   copy,
   hasCopy: (context) => existsSync(stateFile(context)),
   forgetCopy: (context) => rmSync(stateFile(context), { force: true }),
@@ -45,14 +46,12 @@ function seriesOf(version: string): string {
 
 /** Returns a warning if there are tables whose rows the clone plugin would leave out. */
 async function findUnclonableTables(sql: SqlClient): Promise<string | undefined> {
-  const { example = 'NULL', total } = await sql.query(`
-    select min(concat(table_schema, '.', table_name, ' (', engine, ')')) as example, count(*) as total
-    from information_schema.tables where engine not in ('InnoDB', 'BLACKHOLE', 'FEDERATED')
-      and table_schema not in ('mysql', 'performance_schema', 'information_schema')`);
-  const more = Number(total) > 1 ? ` and ${Number(total) - 1} more` : '';
-  return example === 'NULL'
-    ? undefined
-    : `a new replica would lack the rows of ${example}${more}: convert to InnoDB`;
+  const tables = await nameTables(
+    sql,
+    `engine not in ('InnoDB', 'BLACKHOLE', 'FEDERATED')
+      and not (table_schema = 'mysql' and table_name in ('general_log', 'slow_log'))`,
+  );
+  return tables && `a new replica would lack the rows of ${tables}: convert to InnoDB`;
 }
 
 async function copy(context: Context, address: string): Promise<void> {
@@ -78,7 +77,8 @@ async function install(context: Context): Promise<boolean> {
   const { state } = await sql.query('select max(state) as state from performance_schema.clone_status');
   const { gtid } = await readState(sql);
   // If the server could not complete the clone, it has gone back to its empty database, and the copy is repeated.
-  const isComplete = state === 'Completed' && gtid !== '';
+  // The same happens if a table that it omits was created after the check.
+  const isComplete = state === 'Completed' && gtid !== '' && !(await findUnclonableTables(sql));
   if (isComplete) finishSeeding(context, `${gtid}, from a clone`);
   seeding.forgetCopy(context);
   return isComplete;

@@ -123,6 +123,15 @@ export function findProgram(context: Context, name: string): string {
   throw new NotInstalledError(`cannot find ${name} in ${bindir ?? 'the standard directories'}`);
 }
 
+export function isInstalled(context: Context, name: string): boolean {
+  try {
+    findProgram(context, name);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 function unfinishedMark(context: Context): string {
   return `${emptyMark(context)}.unfinished`;
 }

@@ -174,8 +174,8 @@ export interface Seeding {
   readonly programs: readonly (readonly string[])[];
   /** Returns the name of the versions with which a server can exchange copies. @default all */
   seriesOf?(version: string): string;
-  /** Returns why a server's data cannot be copied, if there is a reason. */
-  copyProblem?(sql: SqlClient): Promise<string | undefined>;
+  /** Returns why a server's data cannot be copied exactly, if there is a reason. */
+  copyProblem(context: Context, source: SqlClient): Promise<string | undefined>;
   /** Copies the data from the primary. Runs in the seeding process. @throws Error */
   copy(context: Context, address: string, recordFailure: (message: string) => void): Promise<void>;
   /** Returns true if `copy` has left something for `install`. */

@@ -3,7 +3,7 @@ import { diskFullReason } from '../database/disk-space.ts';
 import { directoryFacts, obstaclesTo, type RehearsalFacts, rebuildProblem } from '../database/rehearsal.ts';
 import { versionNotes } from '../database/tested-versions.ts';
 import type { Addresses } from './addresses.ts';
-import { findProgram } from './data-directory.ts';
+import { findProgram, isInstalled } from './data-directory.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import { userProblem } from './replication-user.ts';
 import { undecidedEvents } from './scheduled-events.ts';
@@ -17,10 +17,6 @@ const NOT_COPIED = /\.\d{6,}$|^ibtmp|^#innodb_temp$/;
 const LARGE_ROWS = 1_000_000;
 const LOGIN_MS = 4000;
 const LARGEST = 'select coalesce(max(trx_rows_modified), 0) as changed from information_schema.innodb_trx';
-
-const MEMORY_TABLE = `select min(concat(table_schema, '.', table_name)) as memory from information_schema.tables
-  where table_schema not in ('mysql', 'sys', 'performance_schema', 'information_schema') and engine = 'MEMORY'
-    and table_type = 'BASE TABLE'`;
 
 /** Returns what a rebuild needs of this host. The server need not run. */
 export async function hostFacts(context: Context): Promise<RehearsalFacts> {
@@ -68,15 +64,13 @@ export async function serverFacts(
   }
 }
 
-async function primaryFacts({ flavor: { seeding } }: Context, sql: SqlClient): Promise<RehearsalFacts> {
+async function primaryFacts(context: Context, sql: SqlClient): Promise<RehearsalFacts> {
+  const { seeding } = context.flavor;
   const { changed, version = '' } = await sql.query(`${LARGEST}; select version() as version`);
   const large = `a transaction has changed ${changed} rows: wait for its end`;
-  const uncopied = await seeding.copyProblem?.(sql);
-  // A method of copying that leaves such tables out has already named them.
-  const { memory = 'NULL' } = seeding.copyProblem ? {} : await sql.query(MEMORY_TABLE);
-  const emptied = `a replica that restarts loses the rows of ${memory} (MEMORY), and may then stop: convert to InnoDB`;
+  const uncopied = await seeding.copyProblem(context, sql);
   return {
-    warnings: [...(memory === 'NULL' ? [] : [emptied]), ...(await undecidedEvents(sql))],
+    warnings: await undecidedEvents(sql),
     ...(seeding.seriesOf && { series: seeding.seriesOf(version) }),
     obstacles: [
       ...obstaclesTo('copy', uncopied),
@@ -114,7 +108,9 @@ export async function findRebuildProblem(
   return (
     diskFullReason(...volumesOf(context)) ??
     rebuildProblem(context.nodeName ?? '', await hostFacts(context), reports) ??
-    context.flavor.seeding.copyProblem?.(new Sql(context, source)).catch((error: Error) => error.message)
+    context.flavor.seeding
+      .copyProblem(context, new Sql(context, source))
+      .catch((error: Error) => error.message)
   );
 }
 
@@ -131,13 +127,4 @@ async function installedVersion(context: Context): Promise<string> {
     '--version',
   ]);
   return / Ver (\S+)/.exec(stdout)?.[1] ?? 'unknown';
-}
-
-function isInstalled(context: Context, name: string): boolean {
-  try {
-    findProgram(context, name);
-    return true;
-  } catch {
-    return false;
-  }
 }

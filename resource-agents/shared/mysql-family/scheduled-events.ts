@@ -1,7 +1,7 @@
 import { AgentError } from '@holdfast/agent-sdk';
 import type { Context, SqlClient } from './flavor.ts';
 import { readConfigOptions, wantsEvents } from './server.ts';
-import { quoted, Sql } from './sql.ts';
+import { identifier, quoted, Sql } from './sql.ts';
 
 /*
  * Replication marks every event as disabled on a replica, whether or not the DBA has disabled it. Enabling all
@@ -81,10 +81,6 @@ async function readEvents(sql: SqlClient): Promise<ScheduledEvent[]> {
       isEnabled: status === 'ENABLED' || (status === 'DISABLED' ? false : undefined),
     };
   });
-}
-
-function identifier(name: string): string {
-  return `\`${name.replaceAll('`', '``')}\``;
 }
 
 /** Quotes a definer, which is `user@host`, or `role@` for a role. */

@@ -177,7 +177,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     expect(log).toMatch(/error on the primary: cannot find mariadb-backup.*\n.*from a dump/);
   });
 
-  test('or from a dump when the backup blocks the primary', async () => {
+  test('again, and not from a dump, when a MyISAM table makes the backup block the primary', async () => {
     const { primary, replica } = await nodes();
     await sql(primary, 'create table large.slow (value integer) engine=myisam');
     const log = await rebuild(replica, async () => {
@@ -191,7 +191,10 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
         logOf(replica).includes('cannot use mariadb-backup'),
       ).finally(() => client.stdin?.end());
     });
-    expect(log).toMatch(/sessions waited for the backup lock for 10 s\n.*from a dump/);
+    expect(log).toMatch(
+      /sessions waited for the backup lock for 10 s\n.*large\.slow.*\n.*from mariadb-backup/s,
+    );
+    await sql(primary, 'drop table large.slow');
   });
 
   describe('that create_replica_command restores', () => {

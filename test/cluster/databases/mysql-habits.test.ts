@@ -132,7 +132,7 @@ for (const engine of ENGINES.filter(({ name }) => name !== 'PostgreSQL')) {
         primary,
         'create table app.sessions (a int) engine = memory; insert into app.sessions values (1)',
       );
-      if (isMysql) await shows('db status', /lack the rows of app.sessions \(MEMORY\)/);
+      await shows('db status', /lack the rows of app.sessions \(MEMORY\)/);
       await holdfast(`node standby ${replica.name} --wait 1min`);
       await holdfast(`node online ${replica.name} --wait 1min`);
       await until('the server', 60_000, () => sql(replica, 'select count(*) from app.sessions'));
