@@ -49,6 +49,13 @@ monitors pause.`,
 sets this attribute.`,
     example: `${WEB} meta maintenance=true maintenance-until=2030-01-15T06:00:00Z`,
   },
+  'cache-only': {
+    values: 'boolean',
+    byDefault: '`false`',
+    meaning: `If true, the data of a promotable \`ocf:heartbeat:redis\` resource may be lost. The cluster then omits its
+[checks of Redis](databases.md#redis), and may promote an empty or outdated instance. Pacemaker has no such attribute.`,
+    example: 'primitive sessions ocf:heartbeat:redis meta cache-only=true',
+  },
 };
 
 /** Meta attributes that influence the choice of a node. */

@@ -79,6 +79,8 @@ export const PROPOSAL_CHECKED_META: Readonly<Record<string, ValueType>> = {
   /** Holdfast extension: how long a preferred node must be healthy before a resource fails back to it. */
   'move-back-after': 'duration',
   [GUARANTEE]: GUARANTEES,
+  /** Holdfast extension: the data of a Redis resource may be lost. */
+  'cache-only': 'boolean',
 };
 
 /** Resource meta attributes and their value types (Pacemaker Explained, "Resource Meta-Attributes"). */
