@@ -14,16 +14,11 @@ const missing = ['/usr/bin/redis-server', `${AGENTS}/redis`].find((path) => !exi
 const reason = namespacesSkipReason() ?? (missing && `${missing} is not installed`);
 if (reason) console.warn(`the Redis example: skipped, ${reason}`);
 
-describe.skipIf(reason)('the Redis example, even without an append-only file', () => {
+describe.skipIf(reason)('the Redis example', () => {
   const [statements = ''] = /^primitive cache .*?^clone .*?$/ms.exec(readFileSync(EXAMPLE, 'utf8')) ?? [];
   const databases = new DatabaseCluster({
     ...redis,
     configuration: `\n${statements.replace('{config}', '/srv/redis.conf')}\ncolocation with inf: vip caches:Promoted\n`,
-    prepare: async (cluster) => {
-      await redis.prepare(cluster);
-      for (const machine of cluster.machines)
-        await machine.exec('sed', '-i', '/^append/d', '/srv/redis.conf');
-    },
   });
 
   beforeAll(() => databases.open());

@@ -4,7 +4,9 @@ import {
   type GraphAction,
   isOwnAddressAgent,
   isOwnDatabaseAgent,
+  isRedisAgent,
   ownershipSubject,
+  redisMeta,
   skippedEntriesMeta,
 } from '@holdfast/model';
 
@@ -23,11 +25,13 @@ export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): G
     : { ...action, attributes: { ...action.attributes, ...added } };
 }
 
-/** Returns the parts of the cluster's state that Holdfast's own agents need in every run, also without a leader. */
+/** Returns the parts of the cluster's state that Holdfast's own agents and checks need in every run, also without a leader. */
 export function currentMeta(
   resource: NonNullable<GraphAction['resource']>,
   { configuration, timing }: ReplicatedState,
 ): Record<string, string> | undefined {
   if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
+  if (isRedisAgent(resource))
+    return redisMeta(configuration.configuration, ownershipSubject(resource.id).resource);
   return isOwnDatabaseAgent(resource) ? { CRM_meta_tolerance: String(timing.toleranceMs) } : undefined;
 }

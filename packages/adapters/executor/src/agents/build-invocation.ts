@@ -1,6 +1,7 @@
 import { ocfEnvironment } from '@holdfast/formats';
 import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
+import { withRedisGuard } from '../redis/redis-guard.ts';
 import { systemdInvocation } from '../systemd/systemd-invocation.ts';
 import type { AgentLocator } from './agent-locator.ts';
 import type { Invocation, InvocationHost, NoInvocation } from './invocation.ts';
@@ -33,7 +34,8 @@ function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
       reason: `agent ocf:${provider}:${run.type} is not installed or not executable`,
     };
   }
-  return { file, args: [run.operation], env: ocfEnvironment({ ...run, provider }), exitCode: (code) => code };
+  const env = ocfEnvironment({ ...run, provider });
+  return withRedisGuard(run, { file, args: [run.operation], env, exitCode: (code) => code });
 }
 
 /** Maps LSB `status` exit codes to OCF codes. Other LSB actions already use the OCF numbers. */

@@ -2,18 +2,18 @@ import { entityKey } from '../change/entity.ts';
 import type { Configuration } from '../configuration/configuration.ts';
 import { ConfigurationFacts } from '../configuration/configuration-facts.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
+import { isCacheOnly, isRedisAgent, isShellTrue } from '../configuration/redis.ts';
 import { resourceValues } from '../configuration/resolved-resources.ts';
 import { parseDurationMs } from '../values/duration.ts';
 import type { Finding } from './finding.ts';
 
-/** The spellings that shell agents accept as true. */
-const SHELL_TRUE = /^(yes|true|1|YES|TRUE|True|ja|on|ON)$/;
-
-/** Returns the ids of the promotable resources that use `ocf:heartbeat:redis`. */
+/** Returns the ids of the promotable resources that use `ocf:heartbeat:redis` for more than a cache. */
 export function replicatedRedisIds(configuration: Configuration): string[] {
   return [...new ConfigurationFacts(configuration).primitives.values()].flatMap(
-    ({ primitive: { id, provider, type }, promotedMax }) =>
-      provider === 'heartbeat' && type === 'redis' && promotedMax > 0 ? id : [],
+    ({ primitive, promotedMax }) =>
+      isRedisAgent(primitive) && promotedMax > 0 && !isCacheOnly(configuration, primitive.id)
+        ? primitive.id
+        : [],
   );
 }
 
@@ -33,7 +33,7 @@ export function findRedisRisks(configuration: Configuration): Finding[] {
 
 function missingSettings(configuration: Configuration, id: string): string[] {
   const meta = resourceValues(configuration, 'meta');
-  const waits = SHELL_TRUE.test(resourceValues(configuration, 'params')(id, 'wait_last_known_master') ?? '');
+  const waits = isShellTrue(resourceValues(configuration, 'params')(id, 'wait_last_known_master'));
   const staysDown =
     meta(id, 'migration-threshold') === '1' && parseDurationMs(meta(id, 'failure-timeout') ?? '0');
   return [

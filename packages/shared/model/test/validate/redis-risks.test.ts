@@ -16,4 +16,5 @@ test('a replicated Redis resource is warned of each setting that it lacks', () =
   expect(warnings(waits)).toEqual([expect.stringContaining('set migration-threshold=1')]);
   expect(warnings(`${waits} migration-threshold=1\nrsc_defaults failure-timeout=30s`)).toEqual([]);
   expect(warnings('')).toEqual([]);
+  expect(warnings('meta cache-only=true\nclone rs r meta promotable=true')).toEqual([]);
 });
