@@ -15,7 +15,8 @@ const COMMON = `
 set names utf8mb4, time_zone = '+03:00', sql_mode = 'allow_invalid_dates,no_auto_value_on_zero';
 create database app; use app;
 create table counter (id int primary key, n int); insert into counter values (1, 0);
-create table numbers (id int auto_increment primary key, f float, d double, g float(10, 4), e decimal(65, 30), b bit(64));
+create table numbers (id int auto_increment primary key, f float, d double, g float(10, 4),
+  e decimal(65, 30), b bit(64));
 insert into numbers values (0, 1.2345678, 0.1e0 + 0.2e0, 123456.789, 1 / 3, ~0), (1, 16777216, 1e-320, 0, null, 0),
   (2, 3.4028234e38, -1.7976931348623157e308, null, 0, null), (50, 0, 0, 0, 0, 0);
 delete from numbers where id = 50;
@@ -31,7 +32,7 @@ create table child (id int, foreign key (id) references numbers (id)); insert in
 create table audit (n int);
 create trigger second after insert on child for each row insert into audit values (2);
 create trigger first after insert on child for each row precedes second insert into audit values (1);
-create function one() returns int deterministic return 1;
+create function answer() returns int deterministic return 1;
 create view ones as select id from child;
 create event tick on schedule every 1 day starts '2037-01-01' do do 1;
 create user reader@'%' identified by 'secret'; create role readers; grant readers to reader@'%';
@@ -46,9 +47,11 @@ create sequence serials cache 2;
 create table orders (id int primary key default nextval(serials), u uuid, i inet6, c text compressed, a char(1) charset ascii);
 insert into orders (u, i, c, a) values (uuid(), '::1', repeat('a', 1000), x'e9');`;
 const CONTENT = `set names utf8mb4; use app;
-select * from counter; select id, cast(f as double), d, cast(g as double), e, b + 0 from numbers; select * from times;
+select * from counter; select id, cast(f as double), d, cast(g as double), e, b + 0 from numbers;
+select * from times;
 select hex(l), hex(w), hex(j), hex(u), md5(b), e + 0, s, o, hex(p) from texts;
-select *, \`é, b\` from \`odd \`\`name\`; select * from child; select * from audit order by n; select *, one() from ones; select * from mysql.own;
+select *, \`é, b\` from \`odd \`\`name\`; select * from child; select * from audit order by n;
+select *, answer() from ones; select * from mysql.own;
 show create table numbers; show grants for reader@'%';
 select trigger_name, action_order from information_schema.triggers where trigger_schema = 'app' order by 1;
 select event_name, starts, event_definition from information_schema.events;`;
@@ -138,10 +141,10 @@ exec /usr/bin/${program} "$@"`;
             .match(/^holdfast: .*/gm)
             ?.slice(-3),
         );
+      configure({});
       expect(await replica.run('stop')).toBe('0');
       await primary.monitor();
       await primary.monitor();
-      configure({});
       primary.query('drop database more; create database more');
     }, 120_000);
     afterAll(async () => {
@@ -179,6 +182,7 @@ input=$(cat)
 case $input in *'clone instance'*) ${client} ${args.map((each) => `'${each}'`).join(' ')} ;; esac
 printf '%s\\n' "$input" | exec ${client} "$@"`;
         const bindir = `${replica.home}/bin`;
+        sh(`ln -s ${SERVERS.mysql.bindir}/../lib ${SERVERS.mysql.bindir}/../share ${replica.home}`);
         sh(`mkdir ${bindir} && ln -s ${SERVERS.mysql.bindir}/* ${bindir} && rm ${bindir}/mysql`);
         writeFileSync(`${bindir}/mysql`, script, { mode: 0o755 });
         replica.parameters = { ...replica.parameters, bindir };

@@ -5,7 +5,7 @@ import { syncDirectorySync } from '@holdfast/store/files';
 import type { Context, SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { optionValue } from '../../shared/mysql-family/server.ts';
 
-/** Retention in seconds of the binary log that the agent has turned on. A replica that was down for longer is rebuilt. */
+/** Retention in seconds of the agent's own binary log. A replica that was down for longer is rebuilt. */
 const RETENTION_SECONDS = 7 * 86_400;
 /** Marks a data directory that had no binary log before the agent's. */
 const OWN_LOG = 'holdfast-binlog';

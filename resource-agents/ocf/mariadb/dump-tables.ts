@@ -7,8 +7,8 @@ export interface DumpedTable {
   /** Whether it is in the schema `mysql`, most of which no snapshot covers. */
   readonly isSystem: boolean;
   /**
-   * What follows SELECT in the query for its rows. Each value follows a column that is 1 if it is NULL, because the client
-   * prints NULL in hex like an empty string.
+   * What follows SELECT in the query for its rows. Each value follows a column that is 1 if it is NULL, because the
+   * client prints NULL in hex like an empty string.
    */
   readonly selection: string;
   /** The statement that inserts them, up to the first row. */

@@ -9,7 +9,7 @@ import { readRedisSettings } from './redis-settings.ts';
 
 /*
  * `ocf:heartbeat:redis` promotes any instance, and the others then replace their data with that one's. The checks here
- * precede its operations. Each node reports in its probe whether it has data. The only node that has some is recorded as
+ * precede its operations. Each node reports in its probe whether it has data. The only one with data is recorded as
  * the last primary, for which the agent then waits. A node is admitted once it is known that a primary may replace its
  * data. A resource that had a primary before these checks keeps running without the settings that they require.
  */
