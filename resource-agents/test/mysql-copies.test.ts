@@ -176,7 +176,7 @@ exec /usr/bin/${program} "$@"`;
 
     if (!isMariadb) {
       test('is refused if such a table is created after the check', async () => {
-        const [client, args] = primary.client('create table more.late engine = MyISAM select 1 as n');
+        const [client, args] = primary.client('create table more.late (n int) engine = MyISAM');
         const script = `#!/bin/sh
 input=$(cat)
 case $input in *'clone instance'*) ${client} ${args.map((each) => `'${each}'`).join(' ')} ;; esac
@@ -191,8 +191,7 @@ printf '%s\\n' "$input" | exec ${client} "$@"`;
           /more\.late|^replica$/,
         );
         expect(replica.report).toMatchObject({ role: 'building' });
-        primary.query('alter table more.late engine = InnoDB');
-        await expectSame('select * from more.late');
+        expect(replica.report?.trouble).toContain('would lack the rows of more.late (MyISAM)');
       });
       return;
     }
