@@ -26,7 +26,8 @@ create table texts (l varchar(9) charset latin1, w varchar(9) charset utf16, j v
   u text charset utf8mb4, b longblob, e enum('2', '1', ''), s set('x', 'y'), o json, p geometry);
 insert into texts values (x'81e9', '😀', x'ed40', 'a\\r\\nb\\t\\0\\\\''', repeat(x'00ff', 5000000), '1', 'x,y', '{"a": 1}', point(1.1, 2)),
   ('NULL', '', '0x41', null, '', 'invalid', '', null, null);
-create table \`odd \`\`name\` (id int, \`é, b\` int invisible, twice int as (id * 2) stored, more int as (id + 1) virtual);
+create table \`odd \`\`name\` (id int, \`é, b\` int invisible,
+  twice int as (id * 2) stored, more int as (id + 1) virtual);
 insert into \`odd \`\`name\` (id, \`é, b\`) values (1, 7);
 create table child (id int, foreign key (id) references numbers (id)); insert into child values (1);
 create table audit (n int);
@@ -42,9 +43,11 @@ const ONLY_MARIADB = `
 create table prices (id int primary key, cents int) with system versioning;
 create table periods (n int, s timestamp(6) as row start, e timestamp(6) as row end, period for system_time (s, e))
   with system versioning;
-insert into prices values (1, 100); update prices set cents = 200; insert into periods (n) values (1); delete from periods;
+insert into prices values (1, 100); update prices set cents = 200; insert into periods (n) values (1);
+delete from periods;
 create sequence serials cache 2;
-create table orders (id int primary key default nextval(serials), u uuid, i inet6, c text compressed, a char(1) charset ascii);
+create table orders (id int primary key default nextval(serials), u uuid, i inet6,
+  c text compressed, a char(1) charset ascii);
 insert into orders (u, i, c, a) values (uuid(), '::1', repeat('a', 1000), x'e9');`;
 const CONTENT = `set names utf8mb4; use app;
 select * from counter; select id, cast(f as double), d, cast(g as double), e, b + 0 from numbers;
