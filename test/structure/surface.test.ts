@@ -34,7 +34,7 @@ describe('the public surface', () => {
     ).toEqual([]);
   });
 
-  it.each(['0.1.0', '0.9.0', '0.10.0', '0.11.0', '0.12.0'])(
+  it.each(['0.1.0', '0.9.0', '0.10.0', '0.11.0', '0.12.0', '0.13.0'])(
     'has every name that was recorded from release %s',
     (release) => {
       const file = join(ROOT, `test/released/surface-${release}.json`);

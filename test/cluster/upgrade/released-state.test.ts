@@ -54,7 +54,7 @@ const formats = reason ? [] : readdirSync(RELEASED).filter((name) => /^state-.+\
 test.skipIf(reason)('the state archives of released versions exist', () =>
   expect(formats).toEqual(
     expect.arrayContaining(
-      ['0.1.0', '0.9.0', '0.10.0', '0.11.0', '0.12.0'].map((each) => `state-${each}.tar.gz`),
+      ['0.1.0', '0.9.0', '0.10.0', '0.11.0', '0.12.0', '0.13.0'].map((each) => `state-${each}.tar.gz`),
     ),
   ),
 );

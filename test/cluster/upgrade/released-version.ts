@@ -5,8 +5,8 @@ import { ROOT } from '../../harness/paths.ts';
 import { downloadCommand } from '../../harness/private-network.ts';
 import { scaled } from '../../harness/timing.ts';
 
-/** The commit of the latest release, 0.12.0. */
-export const LAST_RELEASE = '41d962f';
+/** The commit of the latest release, 0.13.0. */
+export const LAST_RELEASE = '48e0b4f0c';
 
 /** The build directory, which Git ignores. */
 const BUILT = join(ROOT, 'dist/released');
