@@ -13,10 +13,10 @@ export const PARAMETERS = {
   synchronous: parameter.select(['off', 'on', 'strict'], {
     text: 'Synchronous replication mode',
     longText:
-      'on: a commit is acknowledged once a standby has it; if no standby is streaming, writes continue without ' +
-      'one. strict: writes block while there is no standby. off: commits never wait for a standby, and the ' +
-      'latest commits may be lost if the primary fails.',
-    default: 'on',
+      'strict: a commit is acknowledged once a standby has it, so writes wait while there is none. on: writes ' +
+      'continue on one disk while no standby is streaming. off: commits never wait for a standby, and the ' +
+      'latest commits may be lost if the primary fails. Required with fewer than three data nodes.',
+    default: 'strict',
     reloadable: true,
   }),
   confirmations: parameter.integer({

@@ -1,6 +1,7 @@
 import { AgentError, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { deferPromotion } from '../../shared/database/slow-servers.ts';
+import { firstReplicaNote } from '../../shared/database/synchronous-mode.ts';
 import { serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, startBringUp, stopBringUp } from './bring-up.ts';
@@ -78,17 +79,17 @@ export async function promoteStandby(context: Context): Promise<void> {
   // Without a record, slots reveal an earlier primary whose position is unknown, so commits may be lost.
   const mayLose = choice.mayLose || (!record && election.reports.some(({ slots }) => slots !== undefined));
   const promotion = { node, atMs: Date.now(), since, ...(mayLose ? {} : { lost: 0n }) };
-  const promoted = replication.promotedRecord(record, promotion);
+  const others = election.reports.filter((each) => each.node !== node);
+  const promoted = replication.promotedRecord(record, { ...promotion, ...firstReplicaNote(context, others) });
   // Writing the record invalidates all earlier reports, so no other node can be promoted based on them.
   if (!(await board.writeRecord(record, promoted)))
     throw new AgentError(
       'another instance was promoted at the same time, or the replication record was changed',
     );
-  const others = election.reports.filter((each) => each.node !== node);
   try {
     changeSettings(context, {
       primary_conninfo: '',
-      synchronous_standby_names: initialStandbyNames(context, others),
+      synchronous_standby_names: initialStandbyNames(context, promoted, others),
     });
     await prepareTimeline(context, timeline);
     const seconds = Math.max(1, Math.floor(context.remainingMs / 1000));

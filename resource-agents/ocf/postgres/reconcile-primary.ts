@@ -1,6 +1,7 @@
 import { replication } from '@holdfast/agent-sdk';
 import { synchronousCandidates } from '../../shared/database/never-promoted.ts';
 import { obstaclesTo } from '../../shared/database/rehearsal.ts';
+import { modeOf, noteReplicas } from '../../shared/database/synchronous-mode.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { changeSettings } from './auto-conf.ts';
 import {
@@ -52,9 +53,10 @@ const MAX_STEPS = 6;
 /** Reports the primary's position, and makes the streaming standbys synchronous. */
 export async function reconcilePrimary(
   context: Context,
-  view: ClusterView,
+  found: ClusterView,
   facts: ServerStatus,
 ): Promise<void> {
+  const view = await withReplicasNoted(context, found, facts);
   const { board, node, record } = view;
   const report = reportOf(context, facts);
   // A concurrent monitor may have recorded a position since `facts` was read, so confirm a mismatch.
@@ -96,11 +98,23 @@ export async function reconcilePrimary(
   await advanceRecord(context, view, facts);
 }
 
+async function withReplicasNoted(
+  context: Context,
+  view: ClusterView,
+  facts: ServerStatus,
+): Promise<ClusterView> {
+  if (view.record?.primary !== view.node) return view;
+  const following = streamingMembers(context, view, facts).length;
+  const { confirmations } = context.parameters;
+  const record = await noteReplicas(context, view.board, view.record, { following, confirmations });
+  return record ? { ...view, record } : readClusterView(context);
+}
+
 async function advanceRecord(context: Context, view: ClusterView, facts: ServerStatus): Promise<void> {
   const { board, node, record, own } = view;
   if (!record) return;
   const reports = [own ?? [], view.reports].flat().map(withoutPartialRecord);
-  if (context.parameters.synchronous !== 'on' || streamingNodes(context, facts).length > 0)
+  if (modeOf(context, record) !== 'on' || streamingNodes(context, facts).length > 0)
     return board.advanceRecord(record, reports);
   // Read the position again, because this monitor may have just let commits continue without a standby.
   const { position } = withoutPartialRecord({ ...reportOf(context, await readServerStatus(context)), node });
@@ -142,8 +156,13 @@ export async function awaitSyncStandby(context: Context): Promise<void> {
 }
 
 /** Returns `synchronous_standby_names` for a server that is about to become the primary. */
-export function initialStandbyNames(context: Context, others: readonly replication.CopyReport[]): string {
-  const { synchronous: mode, confirmations: count } = context.parameters;
+export function initialStandbyNames(
+  context: Context,
+  record: replication.ReplicationRecord,
+  others: readonly replication.CopyReport[],
+): string {
+  const { confirmations: count } = context.parameters;
+  const mode = modeOf(context, record);
   const among = synchronousCandidates(
     others.map(({ node }) => node),
     others,
@@ -225,11 +244,12 @@ function nextStep(
   return step.kind === 'database' ? step : { kind: 'done' };
 }
 
-function requirementsOf(context: Context, { reports }: ClusterView, facts: ServerStatus): SyncRequirements {
-  const { synchronous: mode, confirmations: count } = context.parameters;
+function requirementsOf(context: Context, view: ClusterView, facts: ServerStatus): SyncRequirements {
+  const { record, reports } = view;
+  const { confirmations: count } = context.parameters;
+  const mode = modeOf(context, record);
   const database = parseStandbyNames(context, facts.names);
-  const members = streamingNodes(context, facts).filter((each) => reports.some(({ node }) => node === each));
-  const following = synchronousCandidates(members, reports, { mode, count });
+  const following = synchronousCandidates(streamingMembers(context, view, facts), reports, { mode, count });
   const present = { ...database, among: database.among.filter((each) => each !== FOREIGN_STANDBY) };
   return {
     database,
@@ -246,6 +266,10 @@ function parseStandbyNames(context: Context, names: string): replication.Acknowl
     .filter(([, name]) => name !== 'nobody')
     .map(([, name = '']) => nodeOfStandby(context, name) ?? FOREIGN_STANDBY);
   return { count: Number(count), among };
+}
+
+function streamingMembers(context: Context, { reports }: ClusterView, facts: ServerStatus): string[] {
+  return streamingNodes(context, facts).filter((each) => reports.some(({ node }) => node === each));
 }
 
 function streamingNodes(context: Context, { standbys }: ServerStatus): string[] {

@@ -1,6 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
+import { firstReplicaNote } from '../../shared/database/synchronous-mode.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { addressOf, type ClusterView, slotsOf } from './cluster-view.ts';
@@ -99,6 +100,7 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
     atMs: Date.now(),
     lost: 0n,
     ...(since ? { since } : {}),
+    ...firstReplicaNote(context, view.reports),
   });
   if (!(await board.writeRecord(record, promoted)))
     throw new AgentError(
@@ -106,7 +108,7 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
     );
   changeSettings(context, {
     ...recoverySettings(context),
-    synchronous_standby_names: initialStandbyNames(context, view.reports),
+    synchronous_standby_names: initialStandbyNames(context, promoted, view.reports),
   });
   for (const signal of ['standby.signal', 'recovery.signal']) rmSync(join(pgdata, signal), { force: true });
   const logged = endOfServerLog(logOf(context));

@@ -6,6 +6,7 @@ import { neverPromotedOf, refreshNeverPromoted } from '../database/never-promote
 import { obstaclesTo } from '../database/rehearsal.ts';
 import { dataEntries, finishSetAside } from '../database/set-aside.ts';
 import { LONG_RECOVERY_MS, toleranceMs } from '../database/slow-servers.ts';
+import { modeOf, noteReplicas } from '../database/synchronous-mode.ts';
 import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
@@ -40,7 +41,7 @@ import { drainRelayLog, hasLostPosition, isDraining, readReplicationState } from
 import { updateUser } from './replication-user.ts';
 import { mirrorEvents } from './scheduled-events.ts';
 import { cancelSeeding, continueSeeding, isSeededInTerm, isSeeding, seedingFailure } from './seed-replica.ts';
-import { reconcileSemiSync } from './semi-sync.ts';
+import { countFollowing, reconcileSemiSync } from './semi-sync.ts';
 import {
   hasSpaceToStart,
   isRecovering,
@@ -353,15 +354,19 @@ export class Instance {
 
   /** Runs the primary's monitor: publishes its position and maintains semi-synchronous replication. */
   async #reconcilePrimary(state: ReplicationState): Promise<void> {
-    const record = await readRecordFor(this.#context, this.board, state.position, { mayAdopt: false });
+    const found = await readRecordFor(this.#context, this.board, state.position, { mayAdopt: false });
     // Only a promotion creates the record, and replicas acknowledge only while it lists them, so force a restart.
-    if (!record) throw new NeedsRestartError('the server is writable, but there is no replication record');
-    if (record.primary !== this.#context.nodeName) {
+    if (!found) throw new NeedsRestartError('the server is writable, but there is no replication record');
+    if (found.primary !== this.#context.nodeName) {
       // The monitor reports `promoted`, so the cluster sees two promoted instances and demotes this one.
       this.#context.log('warn', 'this instance was made writable outside the cluster');
       return;
     }
     const reports = await this.board.reports();
+    const following = countFollowing(this.#context, found, state, reports);
+    const record = await noteReplicas(this.#context, this.board, found, { following, confirmations: 1 });
+    if (!record) return;
+    const mode = modeOf(this.#context, record);
     const hang = await findHangingCommits(this.#context, this.sql, state.gtid);
     const outsiders = await findOutsideReplicas(this.#context, this.sql, state, reports);
     const { clients } = await this.sql.query(
@@ -386,11 +391,11 @@ export class Instance {
     await reconcileSemiSync(
       this.#context,
       this,
-      { ...state, hasOutsideReplica: outsiders.length > 0 },
+      { ...state, mode, hasOutsideReplica: outsiders.length > 0 },
       reports.filter(mayBeListed),
     );
     await this.#context.flavor.seeding.serve?.(this.#context);
-    const mayFallBack = this.#context.parameters.synchronous === 'on';
+    const mayFallBack = mode === 'on';
     // A replica that reports this node as its source may be unable to connect.
     const isAlone =
       !reports.some(({ upstream }) => upstream === record.primary) ||

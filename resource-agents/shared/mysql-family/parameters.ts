@@ -22,11 +22,11 @@ export const PARAMETERS = {
   synchronous: parameter.select(['off', 'on', 'strict'], {
     text: 'Semi-synchronous replication mode',
     longText:
-      'on: a commit waits until a replica has received it, as long as a replica is connected. strict: commits ' +
-      'also wait while no replica is connected, which blocks writes. off: commits never wait, and the latest ' +
-      'commits may be lost if the primary fails.',
+      'strict: a commit is acknowledged once a replica has received it, so writes wait while there is none. on: ' +
+      'writes continue on one disk while no replica is connected. off: commits never wait, and the latest ' +
+      'commits may be lost if the primary fails. Required with fewer than three data nodes.',
     reloadable: true,
-    default: 'on',
+    default: 'strict',
   }),
   port: parameter.integer({ text: 'Port', default: 3306, min: 1, max: 65_535 }),
   listen: parameter.string({

@@ -2,6 +2,7 @@ import { AgentError, replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
 import { synchronousCandidates } from '../database/never-promoted.ts';
 import { deferPromotion } from '../database/slow-servers.ts';
+import { firstReplicaNote, modeOf } from '../database/synchronous-mode.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { hasProof, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
@@ -58,7 +59,17 @@ export async function promote(context: Context, instance: Instance): Promise<voi
   const givenUp =
     before && chosen.mayLose ? { keptIn: `${before.primary}:${context.parameters.datadir}` } : {};
   const loss = isKnown ? { lost: 0n } : givenUp;
-  const record = replication.promotedRecord(before, { node: self, atMs: Date.now(), since, ...loss });
+  const first = firstReplicaNote(
+    context,
+    reports.filter(({ node }) => node !== self),
+  );
+  const record = replication.promotedRecord(before, {
+    node: self,
+    atMs: Date.now(),
+    since,
+    ...loss,
+    ...first,
+  });
   const acknowledgement = { count: 0, among: synchronous === 'off' ? [] : followers };
   // Clear the empty marker before writing the record. Otherwise, after a crash, the record would wait forever for this
   // node's data.
@@ -79,7 +90,8 @@ export async function promote(context: Context, instance: Instance): Promise<voi
   await ensureUser(context, sql).catch((error: Error) => context.log('warn', error.message));
   // An incomplete replica would not acknowledge the first commits, and a waiting GRANT blocks the whole server.
   const hasComplete = reports.some(({ node, incomplete }) => followers.includes(node) && !incomplete);
-  const waits = synchronous === 'strict' || (synchronous === 'on' && hasComplete);
+  const mode = modeOf(context, record);
+  const waits = mode === 'strict' || (mode === 'on' && hasComplete);
   rememberWritable(context, true);
   await sql.query(`${flavor.statements.waitForReplicas(waits)}; set global read_only=off`);
   // Each replica repoints itself, because only it can record the proof that it needs before it may acknowledge.

@@ -31,13 +31,13 @@ export interface PrimaryParts {
 export async function reconcileSemiSync(
   context: Context,
   parts: PrimaryParts,
-  own: ReplicationState & { readonly hasOutsideReplica: boolean },
+  own: ReplicationState & { readonly mode: replication.SynchronousMode; readonly hasOutsideReplica: boolean },
   reports: readonly replication.CopyReport[],
 ): Promise<void> {
   const { board, sql } = parts;
   const self = context.nodeName;
-  const mode = context.parameters.synchronous;
-  const running = replicasToList(self, mode, reports);
+  const { mode } = own;
+  const running = replicasToList(self, context.parameters.synchronous, reports);
   const replicas = running.map(({ node }) => node).sort();
   let state: ReplicationState = own;
   const hasReplica = !(await hasNoSemiSyncReplica(context, sql, state));
@@ -77,6 +77,18 @@ export async function reconcileSemiSync(
     } else await sql.query(context.flavor.statements.waitForReplicas(next.to.count > 0));
     state = await readReplicationState(sql);
   }
+}
+
+/** Returns the number of replicas that commits could wait for. One that is only listed may not acknowledge yet. */
+export function countFollowing(
+  { parameters }: Context,
+  { primary, acknowledgement }: replication.ReplicationRecord,
+  { waits, acknowledging }: ReplicationState,
+  reports: readonly replication.CopyReport[],
+): number {
+  const connected = reports.filter(({ upstream, lagMs }) => upstream === primary && lagMs !== undefined);
+  if (parameters.synchronous === 'off') return connected.length;
+  return Math.max(acknowledgement.count, waits ? Math.min(acknowledging, connected.length) : 0);
 }
 
 /** Returns the reports of the replicas that are to acknowledge the commits of `primary`. */

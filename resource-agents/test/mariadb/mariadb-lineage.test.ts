@@ -123,7 +123,13 @@ test('a replica with a relaxed sync_binlog causes a warning, but does not count 
       (node) => replicaReportFromText(node, replicaReportToText(report)) ?? [],
     );
     const reports = [{ node: 'n1', role: 'primary', atMs: 1 } as const, ...replicas];
-    return blocksCommits((name) => (name === 'synchronous' ? 'strict' : undefined), reports, 1, lost);
+    return blocksCommits(
+      (name) => (name === 'synchronous' ? 'strict' : undefined),
+      undefined,
+      reports,
+      1,
+      lost,
+    );
   };
   expect([blocks([]), blocks(['n1']), blocks(['n2'])]).toEqual([false, false, false]);
   expect([blocks(['n2', 'n3']), blocks([], { trouble: 'the file system is full' })]).toEqual([true, true]);

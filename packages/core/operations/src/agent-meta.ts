@@ -26,8 +26,9 @@ export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): G
 /** Returns the parts of the cluster's state that Holdfast's own agents need in every run, also without a leader. */
 export function currentMeta(
   resource: NonNullable<GraphAction['resource']>,
-  { configuration, timing }: ReplicatedState,
+  { configuration, timing, featureLevel }: ReplicatedState,
 ): Record<string, string> | undefined {
   if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
-  return isOwnDatabaseAgent(resource) ? { CRM_meta_tolerance: String(timing.toleranceMs) } : undefined;
+  if (!isOwnDatabaseAgent(resource)) return undefined;
+  return { CRM_meta_tolerance: String(timing.toleranceMs), CRM_meta_feature_level: String(featureLevel) };
 }

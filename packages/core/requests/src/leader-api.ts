@@ -36,6 +36,7 @@ import { sharedDataError } from './shared-data-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';
 import { TimingRequests } from './timing-requests.ts';
+import { unchosenModeError } from './unchosen-mode-error.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
 import { VoteRequests } from './vote-requests.ts';
@@ -203,6 +204,7 @@ export class LeaderApi {
       secretReferenceError(request, configuration.configuration, featureLevel) ??
       guaranteeError(this.#context, request) ??
       sharedDataError(this.#context, request) ??
+      unchosenModeError(this.#context, request) ??
       protectedDeletionError(
         this.#context,
         request,

@@ -7,6 +7,7 @@ import {
   isUnreadableRecord,
   lastingObstacles,
   obstacleText,
+  oneDiskCommand,
   privateAttribute,
   replicaProblem,
   replicaReportFromText,
@@ -37,6 +38,7 @@ export interface DatabaseHealth {
 }
 
 const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
+const ONE_COPY = 'it has one copy, and commits do not wait until its first replica follows';
 
 /** Derives the state of the databases from their agents' replication records and reports (rule 23). */
 export function databaseHealth(
@@ -110,9 +112,16 @@ export function databaseHealth(
         : 'no replica can take over with every acknowledged commit';
       addLoss(record.primary, id, reason);
     }
-    if (blocksCommits(parameter, reports, wallMs)) warn(id, TOO_FEW);
+    if (record.hasHadReplica === false && (parameter('synchronous') || 'strict') === 'strict')
+      warn(id, ONE_COPY);
+    if (blocksCommits(parameter, record, reports, wallMs)) {
+      const remedy = { purpose: 'To continue on one disk, run', arguments: oneDiskCommand(id) };
+      warnings.push(
+        statusWarning('DATABASE_DEGRADED', `Database ${id}: ${TOO_FEW}.`, { resources: [id], remedy }),
+      );
+    }
     for (const { node } of reports)
-      if (blocksCommits(parameter, monitored, wallMs, [node])) addLoss(node, id, TOO_FEW);
+      if (blocksCommits(parameter, record, monitored, wallMs, [node])) addLoss(node, id, TOO_FEW);
   }
   return { warnings, losses, withoutPrimary };
 }

@@ -132,6 +132,7 @@ export {
   safeToLose,
 } from './replication/safe-to-lose.ts';
 export * from './replication/shared-configuration.ts';
+export * from './replication/synchronous-mode.ts';
 export { expandSubmatches } from './rules/attribute-expression.ts';
 export { calendarFromEpoch, formatDateText, formatUtc } from './rules/calendar.ts';
 export { addDuration, type CalendarDuration, parseCalendarDuration } from './rules/calendar-duration.ts';

@@ -21,6 +21,8 @@ export interface CreationOptions {
   /** The addresses from which clients may log in, as pg_hba.conf writes them. @default the nodes' subnets */
   readonly clients: readonly string[] | undefined;
   readonly directory: string | undefined;
+  /** The replication mode. The cluster requires it with fewer than three nodes. */
+  readonly synchronous: string | undefined;
   /** The node whose server is kept. */
   readonly adopted: string | undefined;
   readonly commit: CommitOptions;
@@ -52,6 +54,8 @@ export async function createDatabase(
     const differences = {
       '--address': parameter('ip', `${id}-address`) !== options.address,
       '--directory': options.directory !== undefined && options.directory !== parameter('pgdata'),
+      '--synchronous':
+        options.synchronous !== undefined && options.synchronous !== (parameter('synchronous') ?? 'strict'),
       '--nodes': configured !== undefined && configured.toSorted().join() !== nodes.toSorted().join(),
       '--clients': options.clients?.some((each) => !parameter('hba')?.includes(ruleFor(each))),
     };
@@ -136,6 +140,7 @@ function editFor(
     address,
     nodes,
     adopted,
+    synchronous,
     clients = adopted === undefined ? ['samenet'] : [],
   }: CreationOptions & { readonly nodes: readonly string[] },
   status: StatusReport,
@@ -156,6 +161,7 @@ order ${id}-primary-first inf: ${id}s:promote ${id}-address:start`;
     .map(({ name, addresses }) => `${name}=${addresses?.[0]?.replace(/^\[|\]?:\d+$/g, '')}`);
   const parameters = {
     pgdata: plan.directory,
+    synchronous,
     hosts: hosts.join(' '),
     replication_user: `holdfast_${id}`,
     replication_password: generatePassword(),

@@ -3,6 +3,7 @@ import {
   formatTable,
   isStaleReport,
   obstacleText,
+  oneDiskCommand,
   type PromotionNote,
   type ReplicaSetState,
   rehearse,
@@ -23,7 +24,9 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
   const { count = 0, among = [] } = record?.acknowledgement ?? {};
   const demand = database.blocked
     ? paint.bad('commits are blocked until more replicas are healthy')
-    : syncRequirementText(count, among);
+    : record?.hasHadReplica === false && count === 0
+      ? paint.bad('one copy; commits do not wait until the first replica follows')
+      : syncRequirementText(count, among);
   const { obstacles } = rehearse(copies);
   const cramped = obstacles.filter(({ prevents }) => prevents === 'space');
   const alarm = (node: string, text: string) => `  ${paint.bad(`! ${node}: ${text}`)}`;
@@ -35,6 +38,7 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
       .filter((each) => !cramped.includes(each))
       .map((each) => alarm(each.node, obstacleText(each))),
     ...copies.flatMap((each) => replicaWarnings(each, copies).map((text) => alarm(each.node, text))),
+    ...(database.blocked ? [`  to continue on one disk: holdfast ${oneDiskCommand(id).join(' ')}`] : []),
     ...(unmonitored
       ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]
       : []),

@@ -50,9 +50,9 @@ export function readDatabases(information: ClusterInformation, nowMs: number): D
     if (replicaSet) return { id, copies: online, safeToLose: replicaSet.safeToLose, replicaSet };
     if (reports.length > 0 || record) {
       const safe = safeToLose(record, reports, nowMs).filter(
-        (node) => !blocksCommits(parametersOf(information, id), online, nowMs, [node]),
+        (node) => !blocksCommits(parametersOf(information, id), record, online, nowMs, [node]),
       );
-      const blocked = blocksCommits(parametersOf(information, id), online, nowMs);
+      const blocked = blocksCommits(parametersOf(information, id), record, online, nowMs);
       return {
         id,
         copies: reports,

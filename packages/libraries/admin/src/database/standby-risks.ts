@@ -24,7 +24,7 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
       return choiceWithoutPrimary(own, reports, nowMs)?.kind !== 'refused';
     };
     const absent = copies.map(({ node }) => node).filter((node) => !canHostResources(after, node));
-    if (blocksCommits(parametersOf(now, id), copies, nowMs, absent))
+    if (blocksCommits(parametersOf(now, id), record, copies, nowMs, absent))
       return (
         `after this change, ${id} has too few replicas, and synchronous=strict blocks its commits: ` +
         'see holdfast db status'

@@ -64,7 +64,9 @@ export async function collectValues(example: Example, options: CollectOptions): 
     // Skip values that are no longer needed, such as the password of a device that was set to `none`.
     if (!neededValues(example, machines, values).includes(placeholder)) continue;
     // Resources that prefer availability need no fence device, so one is configured only if it is given.
-    const isUnneeded = name === 'power' && values.get(GUARANTEE) === 'availability';
+    const needsNoDevice = name === 'power' && values.get(GUARANTEE) === 'availability';
+    // With a replica to spare, the default mode costs no writes.
+    const isUnneeded = needsNoDevice || (name === 'synchronous' && machines.length > 2);
     const text = given.get(name) ?? (isUnneeded ? NONE_KEYWORD : ask ? undefined : defaultValue);
     if (text !== undefined) {
       const value = readValue(placeholder, text, machines.length);

@@ -37,6 +37,7 @@ const KINDS: Readonly<Record<string, Omit<ValueKind, 'isSecret' | 'isDistinct'>>
         .every((each) => /^[^\s*]+(?:\*\d+)?$/.test(each)),
   },
   guarantee: { text: GUARANTEES.join(' or '), fits: (value) => GUARANTEES.some((each) => each === value) },
+  mode: { text: 'strict, on or off', fits: (value) => /^(strict|on|off)$/.test(value) },
   hosts: {
     text: 'host names or addresses, each with an optional :PORT',
     fits: (value) => /^[\w.:[\]][\w.:[\]\s,-]*$/.test(value),

@@ -76,6 +76,12 @@ export const CATALOGUE = {
     action: 'repair the agent, and check it with holdfast agent test',
     exitCode: EXIT.noSuchObject,
   },
+  DATABASE_MODE_REQUIRED: {
+    what: '{id} has no replica to spare, so you must choose what its commits do while a replica is away',
+    why: 'with synchronous=strict they wait; with synchronous=on they continue, and are lost if the primary is then destroyed',
+    action: 'set the parameter synchronous of {id} (db create --synchronous MODE), or add a data node',
+    exitCode: EXIT.configuration,
+  },
   DATABASE_NOT_READY: {
     what: '{operation} of {id} refused: {problem}',
     why: 'nothing was changed',

@@ -2,7 +2,7 @@ import type { Configuration } from '../configuration/configuration.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
 
 /** The shipped agents that have the action `inspect`. Other agents may take an unknown action for something else. */
-const AGENTS = ['postgres', 'mariadb', 'mysql'];
+export const OWN_DATABASE_AGENTS: readonly string[] = ['postgres', 'mariadb', 'mysql'];
 
 /** The exit code with which these agents decline a promotion that must wait. The replica is still healthy. */
 export const PROMOTION_DEFERRED_EXIT_CODE = 75;
@@ -12,7 +12,9 @@ export function isOwnDatabaseAgent(agent: {
   readonly provider?: string | undefined;
   readonly type?: string | undefined;
 }): boolean {
-  return agent.class === 'ocf' && agent.provider === 'holdfast' && AGENTS.includes(agent.type ?? '');
+  return (
+    agent.class === 'ocf' && agent.provider === 'holdfast' && OWN_DATABASE_AGENTS.includes(agent.type ?? '')
+  );
 }
 
 /** Returns the resources whose data `holdfast db check` can inspect, with their agents. */

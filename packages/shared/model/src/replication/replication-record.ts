@@ -35,6 +35,8 @@ export interface ReplicationRecord {
    */
   readonly alone?: DataPosition;
   readonly acknowledgement: Acknowledgement;
+  /** False while the primary has the only copy that there has ever been. Absent if the agent has not recorded it. */
+  readonly hasHadReplica?: boolean;
   /** Agent-defined identifier of the primary's clean shutdown. Cleared by the next promotion. */
   readonly shutdown?: string;
   /** Nodes whose replicas the primary last saw within the failover lag limit. Cleared by a promotion. */
@@ -64,9 +66,11 @@ export function isReplicationReport(name: string): boolean {
 /** Returns the record after a promotion. No other replica has the new primary's commits yet. */
 export function promotedRecord(
   before: ReplicationRecord | undefined,
-  promotion: Omit<PromotionNote, 'term'> & { readonly since?: DataPosition },
+  promotion: Omit<PromotionNote, 'term'> & Pick<ReplicationRecord, 'since' | 'hasHadReplica'>,
 ): ReplicationRecord {
-  const { since = before?.since, ...note } = promotion;
+  const { since = before?.since, hasHadReplica: hadAtFirst, ...note } = promotion;
+  const known = before ? before.hasHadReplica : hadAtFirst;
+  const hasMoved = before !== undefined && before.primary !== promotion.node;
   const term = (before?.term ?? 0) + 1;
   return {
     revision: (before?.revision ?? 0) + 1,
@@ -74,6 +78,7 @@ export function promotedRecord(
     primary: promotion.node,
     ...(since ? { since } : {}),
     acknowledgement: PRIMARY_ALONE,
+    ...(known === undefined ? {} : { hasHadReplica: known || hasMoved }),
     promotions: [...(before?.promotions ?? []), { term, ...note }].slice(-PROMOTIONS_KEPT),
   };
 }
@@ -93,6 +98,7 @@ export function replicationRecordToText(record: ReplicationRecord): string {
     among: acknowledgement.among.join(','),
     since: since && dataPositionToText(since),
     alone: acknowledgement.count === 0 ? record.alone && dataPositionToText(record.alone) : undefined,
+    replicated: record.hasHadReplica?.toString(),
     shutdown: record.shutdown,
     withinLagLimit: record.withinLagLimit?.join(',') || undefined,
     ...Object.fromEntries(notes),
@@ -119,6 +125,7 @@ export function replicationRecordFromText(text: string): ReplicationRecord | und
     ...(since ? { since } : {}),
     ...(alone ? { alone } : {}),
     acknowledgement: { count, among: among.split(',').filter((each) => each !== '') },
+    ...(fields.replicated === undefined ? {} : { hasHadReplica: fields.replicated !== 'false' }),
     ...(fields.shutdown === undefined ? {} : { shutdown: fields.shutdown }),
     ...(fields.withinLagLimit ? { withinLagLimit: fields.withinLagLimit.split(',') } : {}),
     promotions,

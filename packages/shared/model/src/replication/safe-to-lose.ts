@@ -3,6 +3,7 @@ import { type ChosenCopy, type CopyChoice, chooseCopy } from './promotion-choice
 import { rehearse } from './rehearsal.ts';
 import type { CopyReport } from './replica-report.ts';
 import type { ReplicationRecord } from './replication-record.ts';
+import { synchronousMode } from './synchronous-mode.ts';
 
 /** A report older than this many milliseconds is stale: the replica may be in any state. */
 const STALE_REPORT_MS = 120_000;
@@ -69,12 +70,13 @@ export function safeToLose(
  */
 export function blocksCommits(
   parameter: (name: string) => string | undefined,
+  record: ReplicationRecord | undefined,
   reports: readonly CopyReport[],
   nowMs: number,
   lost: readonly string[] = [],
 ): boolean {
   const primary = reports.find(({ role }) => role === 'primary');
-  if (!primary || parameter('synchronous') !== 'strict') return false;
+  if (!primary || synchronousMode(parameter('synchronous'), record) !== 'strict') return false;
   // A replica that is following and synchronous acknowledges commits even if it could not be promoted.
   const acknowledges = (each: CopyReport) =>
     each.sync === 'waits' && each.lagMs !== undefined && each.incomplete && !isStaleReport(each, nowMs);

@@ -1,8 +1,10 @@
 import { commonFeatureLevel } from '@holdfast/cluster-state';
+import { STRICT_DEFAULT_LEVEL } from '@holdfast/model';
 import type { Hello } from '@holdfast/protocol';
 import type { Uses } from '../../node-context.ts';
+import { recordModes } from './recorded-modes.ts';
 
-type Context = Uses<'outbox' | 'replica'>;
+type Context = Uses<'options' | 'outbox' | 'replica' | 'wallMs'>;
 
 /** Raises the cluster's feature level once every node supports a newer one (S14). */
 export class FeatureLevels {
@@ -35,7 +37,7 @@ export class FeatureLevels {
   }
 
   advance(): void {
-    const { replica, outbox } = this.#context;
+    const { replica, outbox, options, wallMs } = this.#context;
     const { state, featureLevel } = replica;
     const members = [...state.members.values()];
     // A node that left may restart before it is upgraded, so it holds the level back until it is removed.
@@ -44,7 +46,9 @@ export class FeatureLevels {
     const level = Math.min(commonFeatureLevel(members), featureLevel, ...ofLeft);
     if (level <= Math.max(state.featureLevel, this.#proposed)) return;
     this.#proposed = level;
-    replica.propose([{ kind: 'featureLevel', level }], () => {
+    const becomesStrict = state.featureLevel < STRICT_DEFAULT_LEVEL && level >= STRICT_DEFAULT_LEVEL;
+    const modes = becomesStrict ? recordModes(state, options.name, wallMs) : [];
+    replica.propose([...modes, { kind: 'featureLevel', level }], () => {
       this.#proposed = 0;
       if (state.featureLevel === level)
         outbox.log('info', 'feature-level', `the cluster is now at feature level ${level}`, { level });

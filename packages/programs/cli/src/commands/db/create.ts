@@ -25,6 +25,7 @@ export class DbCreate extends HoldfastCommand {
   static override examples = [
     '<%= config.bin %> db create --address 192.0.2.10',
     '<%= config.bin %> db create --address 192.0.2.10 --adopt n1 --dry-run',
+    '<%= config.bin %> db create --address 192.0.2.10 --nodes n1,n2 --synchronous strict',
   ];
   static override args = { id: Args.string({ description: 'Resource ID of the database', default: 'pg' }) };
   static override flags = {
@@ -44,6 +45,12 @@ export class DbCreate extends HoldfastCommand {
       helpValue: 'CIDR,CIDR...',
     }),
     nodes: Flags.string({ description: 'Nodes of the database (default: all)', helpValue: 'NODE,NODE...' }),
+    synchronous: Flags.string({
+      description:
+        'Whether commits wait (strict) or continue on one disk (on) while no replica is left; required with two nodes (default: strict)',
+      helpValue: 'MODE',
+      options: ['strict', 'on', 'off'],
+    }),
     directory: Flags.string({
       description: 'Data directory on each node (default: that of the newest package)',
       helpValue: 'PATH',
@@ -85,6 +92,7 @@ export class DbCreate extends HoldfastCommand {
       clients,
       nodes: listIn(flags.nodes),
       directory: flags.directory,
+      synchronous: flags.synchronous,
       adopted: adopt,
       commit: { dryRun: flags['dry-run'], warn: (text) => this.logToStderr(`warning: ${text}`) },
     });
