@@ -10,6 +10,7 @@ import { modeOf, noteReplicas } from '../database/synchronous-mode.ts';
 import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
+import { admitReplicas, closeReservedSessions, endLockout, reserveSessions } from './commit-deadlock.ts';
 import { consumeSavedProof, hasProof, saveProofForRestart } from './completeness.ts';
 import { hasDatabase, isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
 import {
@@ -186,7 +187,9 @@ export class Instance {
         return await readReplicationState(this.sql);
       } catch (error) {
         const isFinal = error instanceof RefusedError || serverProcess(context).find() === undefined;
-        if (isFinal || performance.now() > endMs) throw error;
+        if (isFinal) throw error;
+        if (wasWritable(context) && (await endLockout(context))) return readReplicationState(this.sql);
+        if (performance.now() > endMs) throw error;
         await sleep(RETRY_MS);
       }
     }
@@ -301,6 +304,7 @@ export class Instance {
     clearDeferredStart(this.#context);
     await this.#cancelTransfers();
     await this.#bestEffort(() => this.#applyRelayLog());
+    await closeReservedSessions(this.#context);
     await stopServer(this.#context);
     await this.#withdraw();
   }
@@ -394,6 +398,8 @@ export class Instance {
       { ...state, mode, hasOutsideReplica: outsiders.length > 0 },
       reports.filter(mayBeListed),
     );
+    await reserveSessions(this.#context);
+    if (mode === 'strict') await admitReplicas(this.#context, state, reports);
     await this.#context.flavor.seeding.serve?.(this.#context);
     const mayFallBack = mode === 'on';
     // A replica that reports this node as its source may be unable to connect.

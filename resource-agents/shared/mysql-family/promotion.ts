@@ -4,6 +4,7 @@ import { synchronousCandidates } from '../database/never-promoted.ts';
 import { deferPromotion } from '../database/slow-servers.ts';
 import { firstReplicaNote, modeOf } from '../database/synchronous-mode.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
+import { closeReservedSessions, reserveSessions } from './commit-deadlock.ts';
 import { hasProof, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
 import { deferralOf } from './deferred-start.ts';
@@ -92,6 +93,7 @@ export async function promote(context: Context, instance: Instance): Promise<voi
   const hasComplete = reports.some(({ node, incomplete }) => followers.includes(node) && !incomplete);
   const mode = modeOf(context, record);
   const waits = mode === 'strict' || (mode === 'on' && hasComplete);
+  await reserveSessions(context);
   rememberWritable(context, true);
   await sql.query(`${flavor.statements.waitForReplicas(waits)}; set global read_only=off`);
   // Each replica repoints itself, because only it can record the proof that it needs before it may acknowledge.
@@ -148,6 +150,7 @@ export async function demote(context: Context, instance: Instance): Promise<void
   // A failure to read the reports must not keep the server writable.
   await waitForFirstProof(context, instance).catch(() => undefined);
   await context.flavor.seeding.stopServing?.(context);
+  await closeReservedSessions(context);
   try {
     await stopWrites(context, sql, context.remainingMs - RESERVE_MS);
   } catch (error) {

@@ -176,6 +176,22 @@ export class TestedCluster extends DatabaseCluster {
     });
   }
 
+  /** Puts nodes in standby one after the other, and waits until their servers have stopped. */
+  async takeAway(nodes: readonly Machine[]): Promise<void> {
+    for (const node of nodes) await this.command(node, `node standby ${node.name} --wait 120`);
+  }
+
+  async bringBack(nodes: readonly Machine[]): Promise<void> {
+    for (const node of nodes) await this.command(node, `node online ${node.name}`);
+  }
+
+  /** Leaves a node whose server is down as a replacement host would be: without any data. */
+  eraseData({ disk }: Machine): void {
+    const { dataDirectory, logDirectory = [] } = this.engine;
+    for (const directory of [dataDirectory, logDirectory].flat().map((path) => join(disk, path)))
+      for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
+  }
+
   /** Removes the data directories that the agents have set aside, as the manual advises. Returns their number. */
   removeSetAside(): number {
     const paths = this.cluster.machines.flatMap(({ disk }) => {
