@@ -14,6 +14,7 @@ import {
   standbyName,
 } from './cluster-view.ts';
 import { pgdataFullReason } from './data-files.ts';
+import { freeConnections } from './free-connections.ts';
 import { hangingCommits } from './hanging-commits.ts';
 import { recordLagLimit } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
@@ -88,6 +89,7 @@ export async function reconcilePrimary(
   // Leave the rest to a monitor, because clients may be waiting for the post-promote notification.
   if (context.operation !== 'monitor') return;
   clearRestoreMark(context);
+  await freeConnections(context, view, facts);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
   if (wantsCheckpoint(facts))

@@ -111,6 +111,32 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
     expect(await serverPids()).toEqual(before);
   });
 
+  test('a former primary is rewound although the commits that wait for it have used up the connections', async () => {
+    const former = await awaitHealthy();
+    const [primary, absent] = cluster.machines.filter((each) => each !== former) as [Machine, Machine];
+    await sql(former, 'create table orders (id int); grant all on orders to application');
+    await former.holdfast(`node standby ${absent.name} --wait 1min`);
+    await until('a successor', 60_000, async () =>
+      (await former.holdfast('db status')).includes(`commits wait for ${primary.name}`),
+    );
+    cluster.power.keepsOff.add(former.name);
+    await cluster.powerOff(former);
+    const insert = `timeout -s KILL 0.3 ${PROGRAMS}/psql -h /srv/pg/socket -U application postgres -c 'insert into orders values (1)'`;
+    const retrying = primary.spawnInteractive('sh', '-c', `until ${insert}; do sleep 0.1; done`);
+    await until('no free connection', 60_000, async () => {
+      const waiting = await sql(
+        primary,
+        "select count(*) from pg_stat_activity where wait_event = 'SyncRep'",
+      );
+      return Number(waiting) >= MAX_CONNECTIONS - RESERVED;
+    });
+    cluster.power.keepsOff.delete(former.name);
+    await cluster.boot(former);
+    await until('an acknowledged commit', 90_000, () => retrying.exitCode === 0);
+    await primary.holdfast(`node online ${absent.name}`);
+    expect((await awaitHealthy()).name).toBe(primary.name);
+  });
+
   test('a changed replication password needs no restart, and a failover works with it', async () => {
     const primary = await awaitHealthy();
     const before = await serverPids();
