@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { pause, until } from '../../harness/timing.ts';
+import { type AcknowledgedWrite, DatabaseCluster } from './fixtures/database-cluster.ts';
 import { ENGINES, postgres } from './random/engines.ts';
 import { RECOVERY_MS, TestedCluster } from './random/tested-cluster.ts';
 
@@ -122,5 +123,41 @@ describe.each(ENGINES)('a $name primary at the defaults that loses all replicas'
     for (const replica of replicas) cluster.eraseData(replica);
     await expectRecoveryInPlace(count, pid);
     await expectCommitsOnAllNodes();
+  });
+});
+
+describe.each(ENGINES)('a new $name database at the defaults', ({ name, server, database }) => {
+  const reason = namespacesSkipReason() ?? (existsSync(server) ? undefined : `${name} is not installed`);
+
+  test.skipIf(reason)('accepts writes on its one copy, and says so until a replica follows', async () => {
+    const databases = new DatabaseCluster({
+      ...database,
+      // The cluster has a second link, but replication has not.
+      prepare: async (cluster) => {
+        await database.prepare(cluster);
+        for (const each of cluster.machines) await cluster.network.cut(each, ['link0']);
+      },
+    });
+    const { cluster } = databases;
+    onTestFinished(() => databases.close());
+    await databases.open();
+    const primary = cluster.machine(await until('a primary', RECOVERY_MS, () => databases.promoted()));
+    // This also creates the table.
+    expect(await database.hasPromotableReplica(cluster, primary.name)).toBe(false);
+    await until('the table', RECOVERY_MS, () => databases.queryPrimary(database.empty).then(() => true));
+    const writes: AcknowledgedWrite[] = [];
+    const writer = databases.startWriter(writes);
+    onTestFinished(() => writer.stop());
+    await until('writes', 30_000, () => writes.length > 100);
+    const statuses = () =>
+      primary.holdfast('status || true').then(async (text) => [text, await primary.holdfast('db status')]);
+    for (const text of await statuses()) expect(text).toContain('one copy');
+    for (const each of cluster.machines) await cluster.network.heal(each, ['link0']);
+    await databases.ready();
+    await until(
+      'a status without the warning',
+      60_000,
+      async () => !(await statuses()).join().includes('one copy'),
+    );
   });
 });

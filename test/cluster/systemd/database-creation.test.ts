@@ -12,7 +12,7 @@ import { until } from '../../harness/timing.ts';
 const reason = installedMachinesSkipReason();
 if (reason) console.warn(`db create: skipped, ${reason}`);
 
-const ADOPT = `db create --address ${VIRTUAL_IP} --adopt m2`;
+const ADOPT = `db create --address ${VIRTUAL_IP} --adopt m2 --synchronous on`;
 const SECOND = `/var/lib/postgresql/${POSTGRES_VERSION}/second`;
 /** The first line of output of each step. */
 const STEPS = ['^checking', '^m2: ', '^configured', 'is the primary', 'is ready at'];
@@ -46,6 +46,7 @@ describe.skipIf(reason)('db create on two hosts', { timeout: 400_000 }, () => {
   test('leaves data alone, and changes nothing in a dry run', async () => {
     await expect(holdfast(`db create --address ${VIRTUAL_IP}`)).rejects.toThrow(/on m2 holds data/);
     await expect(holdfast(ADOPT.replace('m2', 'm1'))).rejects.toThrow(/no replica of m1/);
+    await expect(holdfast(ADOPT.replace(' --synchronous on', ''))).rejects.toThrow(/no replica to spare/);
     expect(await holdfast(`${ADOPT} --dry-run`)).toMatch(
       /m2: stop the server, and keep the data.*nothing was done/s,
     );
@@ -55,7 +56,7 @@ describe.skipIf(reason)('db create on two hosts', { timeout: 400_000 }, () => {
   test('adopts a server, whose clients and settings survive its loss', async () => {
     expect(await holdfast(ADOPT)).toContain('the primary is on m2');
     await expect(
-      holdfast(`db create other --address ${addressOf('public', 102)} --adopt m2`),
+      holdfast(`db create other --address ${addressOf('public', 102)} --adopt m2 --synchronous on`),
     ).rejects.toThrow(/data directory/);
     await cluster.powerOff(cluster.machine('m2'));
     const url = `postgresql://shop:secret@${VIRTUAL_IP}/postgres?connect_timeout=2`;
@@ -68,7 +69,7 @@ describe.skipIf(reason)('db create on two hosts', { timeout: 400_000 }, () => {
     await reader.onAll(
       `pg_createcluster ${POSTGRES_VERSION} second --port 5433 -- --no-sync; find ${SECOND} -mindepth 1 -delete`,
     );
-    const create = `holdfast db create two --address ${addressOf('public', 101)} --directory ${SECOND} --database books`;
+    const create = `holdfast db create two --address ${addressOf('public', 101)} --directory ${SECOND} --database books --synchronous on`;
     for (const step of STEPS)
       await cluster.machine('m1').type(`${create} > /tmp/out 2>&1 &
         until grep -q '${step}' /tmp/out; do kill -0 $! || { cat /tmp/out; exit 1; }; sleep 0.02; done; kill -9 $!`);

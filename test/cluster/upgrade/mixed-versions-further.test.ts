@@ -4,10 +4,10 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { ROOT } from '../../harness/paths.ts';
-import { until } from '../../harness/timing.ts';
-import { DatabaseCluster } from '../databases/fixtures/database-cluster.ts';
+import { pause, until } from '../../harness/timing.ts';
+import { type AcknowledgedWrite, DatabaseCluster } from '../databases/fixtures/database-cluster.ts';
 import { holdfastMariadb } from '../databases/fixtures/holdfast-mariadb.ts';
 import { holdfastPostgres } from '../databases/fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from '../databases/fixtures/postgres.ts';
@@ -91,5 +91,73 @@ for (const { name, id, database, server } of DATABASES) {
       expect(observer.overlaps()).toEqual([]);
       expect([(await cluster.status()).failures, cluster.power.executed]).toEqual([[], []]);
     });
+
+    test('has the new default afterwards: without a replica, it acknowledges nothing', async () => {
+      const primary = cluster.machine(await databases.ready());
+      await until('the amended record', 90_000, async () =>
+        (await primary.holdfast('db status --json')).replace(/\s/g, '').includes('"hasHadReplica":true'),
+      );
+      expect(await primary.holdfast(`configure show ${id}`)).not.toContain('synchronous');
+      const writes: AcknowledgedWrite[] = [];
+      const writer = databases.startWriter(writes);
+      onTestFinished(() => writer.stop());
+      await until('writes', 30_000, () => writes.length > 0);
+      for (const { name: node } of cluster.machines)
+        if (node !== primary.name) await primary.holdfast(`node standby ${node} --wait 2min`);
+      const count = writes.length;
+      await pause(10_000);
+      expect(writes).toHaveLength(count);
+    });
   });
 }
+
+describe.skipIf(reason ?? !existsSync(`${PROGRAMS}/postgres`))('PostgreSQL on two of three nodes', () => {
+  const databases = new DatabaseCluster({
+    ...holdfastPostgres,
+    configuration: `${holdfastPostgres.configuration.replace('notify=true', 'notify=true clone-max=2')}
+location pair pgs resource-discovery=never -inf: m3`,
+    roles: ['Promoted', 'Unpromoted'],
+  });
+  const { cluster } = databases;
+
+  beforeAll(() => databases.open({}, buildReleased(LAST)));
+
+  afterAll(() => databases.close());
+
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(cluster.logs(60));
+  });
+
+  /** Stops the daemon of the only replica, and starts this version once writes have gone on without it. */
+  async function restartReplica(): Promise<string> {
+    const primary = await databases.ready();
+    const replica = cluster.machine(primary === 'm1' ? 'm2' : 'm1');
+    const { lost } = await databases.underWriteLoad(async () => {
+      await replica.signalDaemon('TERM');
+      await until(`the end of ${replica.name}`, 60_000, () => !replica.daemonRuns());
+    });
+    expect(lost).toEqual([]);
+    replica.startDaemon(ROOT);
+    await replica.awaitDaemon();
+    await cluster.settled();
+    await databases.ready();
+    return replica.name;
+  }
+
+  test('keeps writing without its replica during and after the upgrade, which records its mode', async () => {
+    const upgraded = cluster.machine(await restartReplica());
+    await until('the switchover', 60_000, () => upgraded.holdfast(`db switchover --to ${upgraded.name}`));
+    await restartReplica();
+    const pid = await databases.serverPid(upgraded.name);
+    const { lost } = await databases.underWriteLoad(async () => {
+      await restartWith(cluster.machine('m3'), ROOT);
+      await until('the recorded mode', 60_000, async () =>
+        (await upgraded.holdfast('configure show pg')).includes('synchronous=on'),
+      );
+      await cluster.settled();
+    });
+    await restartReplica();
+    expect([lost, await databases.serverPid(upgraded.name)]).toEqual([[], pid]);
+    expect([(await cluster.status()).failures, cluster.power.executed]).toEqual([[], []]);
+  });
+});

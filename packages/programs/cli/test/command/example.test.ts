@@ -31,7 +31,9 @@ test('lists the examples, except the one for development', async () => {
 
 test('pgbouncer has a database of its own only with the values that 0.12.0 asked for', async () => {
   const values = ['poolers=app1', 'password=secret'];
-  expect((await write('pgbouncer', 'a1,a2', ...values, 'power=none')).out).toContain('primitive pooled-pg');
+  expect((await write('pgbouncer', 'a1,a2', ...values, 'power=none', 'synchronous=on')).out).toContain(
+    'primitive pooled-pg',
+  );
   expect((await write('pgbouncer', 'a1,a2', ...values)).out).toMatch(/^(?!.*pooled-pg).*primitive poolers/s);
 });
 
@@ -77,7 +79,9 @@ test('an addition names the example that it needs', async () => {
   try {
     const load = (...words: string[]) => runAt(server.socket, Example, [...words, '--load', '--force']);
     expect((await load('pgbouncer', ...values)).err).toContain('load the example postgres first');
-    expect(await load('postgres', ...set('address=192.0.2.10', 'power=none'))).toMatchObject({
+    expect(
+      await load('postgres', ...set('address=192.0.2.10', 'power=none', 'synchronous=on')),
+    ).toMatchObject({
       code: 0,
     });
     expect(await load('pgbouncer', ...values)).toMatchObject({ code: 0 });
