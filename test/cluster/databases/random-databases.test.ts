@@ -7,6 +7,7 @@ import { SHIPPED_TIMING } from '../../harness/timing.ts';
 import type { Subject } from './conditions/subject.ts';
 import { cellsOf, SUBJECTS, skipReason } from './conditions/table.ts';
 import { Trial } from './conditions/trial.ts';
+import { Destruction } from './random/destruction.ts';
 import { Episode } from './random/episode.ts';
 import { describePlan, drawInRounds, planEpisode } from './random/episode-plan.ts';
 import { RandomChoices } from './random/random-choices.ts';
@@ -14,7 +15,7 @@ import { RunReport } from './random/run-report.ts';
 import type { TestedCluster } from './random/tested-cluster.ts';
 
 const MINUTES = Number(process.env.HOLDFAST_DATABASE_MINUTES ?? 0);
-/** The default run: a switchover, then the loss of the new primary as soon as the status reports it as safe. */
+/** The default run: a destroyed host, a switchover, and then the loss of the new primary as soon as the status reports it as safe. */
 const SHORT = { seed: 559, episodes: 1 };
 const SEED = Number(process.env.HOLDFAST_SEED ?? (MINUTES > 0 ? Date.now() % 1_000_000 : SHORT.seed));
 const FIRST_EPISODE = Number(process.env.HOLDFAST_DATABASE_EPISODE ?? 1);
@@ -47,6 +48,7 @@ async function checkGuarantees(cluster: TestedCluster, report: RunReport, known:
 async function runEpisodes(subject: Subject, cluster: TestedCluster, report: RunReport): Promise<void> {
   const seed = new RandomChoices(String(SEED));
   const known = new Set<string>();
+  const destruction = new Destruction(cluster, report);
   /** Runs a cell of the table of conditions, whose judge needs it to be the only fault. Returns the primary. */
   const runCondition = async (number: number, current: Machine) => {
     let primary = current;
@@ -73,8 +75,11 @@ async function runEpisodes(subject: Subject, cluster: TestedCluster, report: Run
   await cluster.open(SHIPPED_TIMING);
   let primary = await cluster.awaitHealthy();
   const endMs = performance.now() + MINUTES * 60_000;
-  const goesOn = () => (MINUTES > 0 ? performance.now() < endMs : report.episodes.length < SHORT.episodes);
+  const goesOn = () => (MINUTES > 0 ? performance.now() < endMs : report.episodes.length <= SHORT.episodes);
   for (let number = FIRST_EPISODE; goesOn(); number++) {
+    primary = await destruction.run(seed.fork(`destruction ${number}`), primary);
+    await destruction.compareContent();
+    await checkGuarantees(cluster, report, known);
     const plan = planEpisode(seed, number, cluster.engine);
     report.episodes.push(describePlan(plan));
     report.log(`${describePlan(plan)} (primary ${primary.name})`);
@@ -83,6 +88,7 @@ async function runEpisodes(subject: Subject, cluster: TestedCluster, report: Run
     if (cluster.clients.isObserved && !cluster.observer.wasWritable(primary.name, startedMs))
       report.violate('the observer missed the primary');
     await checkGuarantees(cluster, report, known);
+    await destruction.compareContent();
     report.count('data directories set aside', cluster.removeSetAside());
     if (goesOn()) primary = await runCondition(number, primary);
   }
