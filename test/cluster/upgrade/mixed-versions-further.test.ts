@@ -94,8 +94,10 @@ for (const { name, id, database, server } of DATABASES) {
 
     test('has the new default afterwards: without a replica, it acknowledges nothing', async () => {
       const primary = cluster.machine(await databases.ready());
+      const command = join(primary.options.directory, 'state/commands/crm_attribute');
+      const record = `${command} -t crm_config -s replication-of-${id} -n replication-of-${id} -G -q`;
       await until('the amended record', 90_000, async () =>
-        (await primary.holdfast('db status --json')).replace(/\s/g, '').includes('"hasHadReplica":true'),
+        (await primary.script(record)).includes('replicated=true'),
       );
       expect(await primary.holdfast(`configure show ${id}`)).not.toContain('synchronous');
       const writes: AcknowledgedWrite[] = [];
