@@ -1,35 +1,36 @@
 import {
-  type AttributeBlock,
   type Configuration,
   HIDDEN_VALUE,
   type NodeState,
   type OperationRecord,
   primitivesOf,
+  ResolvedResources,
   type Resource,
+  redactValue,
   resourceIdOf,
-  withoutSecrets,
+  type SecretTest,
 } from '@holdfast/model';
-
-type IsSecret = Parameters<typeof withoutSecrets>[1];
 
 /** Adds the names of the hidden parameters of each primitive in these resources to `found`. */
 export function noteHiddenParameters(
   found: Map<string, readonly string[]>,
   resources: readonly Resource[],
-  { templates }: Configuration,
-  isSecret: IsSecret,
+  configuration: Configuration,
+  isSecret: SecretTest,
 ): void {
-  for (const top of resources)
-    for (const { id, params, template } of primitivesOf(top)) {
-      const inherited = templates.find((each) => each.id === template)?.params ?? [];
-      const names = withoutSecrets<readonly AttributeBlock[]>(
-        [...params, ...inherited, ...top.params],
-        isSecret,
+  const resolved = ResolvedResources.of(configuration);
+  for (const { id } of resources.flatMap(primitivesOf)) {
+    const merged = resolved.get(id);
+    const ofOperations = (merged?.kind === 'primitive' ? merged.operations : [])
+      .flatMap(({ params }) =>
+        params.flatMap((block) => resolved.context.references.block(block)?.pairs ?? []),
       )
-        .flatMap(({ pairs }) => pairs)
-        .flatMap(({ name = '', value }) => (value?.includes(HIDDEN_VALUE) ? [name] : []));
-      if (names.length > 0) found.set(id, names);
-    }
+      .map(({ name = '', value = '' }) => [name, value] as const);
+    const names = [...resolved.possibleParams(id).flatMap((each) => [...each]), ...ofOperations].flatMap(
+      ([name, value]) => (redactValue(name, value, isSecret) === value ? [] : name),
+    );
+    if (names.length > 0) found.set(id, names);
+  }
 }
 
 /** Hides the digests that cover a hidden parameter, because anyone could test guesses of the secret against them. */

@@ -76,4 +76,8 @@ test('a stored input has no digest of a secret, and its replay restarts only for
   const digest = parameterDigest(new Map(Object.entries({ at: '/srv/db', password: 'old' })));
   expect(texts[0]).not.toContain(digest);
   expect(verbsAfter(db('old').replace('/srv/db', '/srv/new'))).toEqual(['Restart']);
+  world.load(
+    'primitive web ocf:test:Dummy params at=/srv/web\ngroup site web params token=tulip\nclone sites site',
+  );
+  expect(verbsAfter('property other=2')).toEqual([]);
 });

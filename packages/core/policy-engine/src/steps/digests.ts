@@ -149,14 +149,13 @@ export function compareDigests(
 }
 
 /**
- * Returns whether masked secrets make a parameter change undetectable. Inputs saved for replay have their secrets
- * masked, so they can only be compared with a recorded digest that omits those secrets.
+ * Returns whether masked secrets make a parameter change undetectable. An input that is saved for replay hides each
+ * digest that covers a secret, so it can only be compared with a digest that omits the secrets. The record says so, and
+ * not the parameters, in which a user may write anything.
  */
 function isMaskedBySecrets(parameters: ReadonlyMap<string, string>, record: OperationRecord): boolean {
-  const masked = [...parameters].filter(([, value]) => value.includes(HIDDEN_VALUE)).map(([name]) => name);
-  if (masked.length === 0) return record.opDigest === HIDDEN_VALUE;
-  const named = new Set(record.opSecureParams?.split(/\s+/));
-  return !masked.every((name) => named.has(name)) || onlyPrivateDiffers(parameters, record);
+  if (record.opDigest !== HIDDEN_VALUE) return false;
+  return (record.opSecureDigest ?? HIDDEN_VALUE) === HIDDEN_VALUE || onlyPrivateDiffers(parameters, record);
 }
 
 /** Returns whether the recorded secure digest, which omits private parameters, matches the current parameters. */
