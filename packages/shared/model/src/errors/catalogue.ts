@@ -32,6 +32,12 @@ export const CATALOGUE = {
     action: '',
     exitCode: EXIT.configuration,
   },
+  SECRET_MASKED: {
+    what: '{id}: {name} contains the placeholder of a hidden secret',
+    why: 'it would replace the real value, so nothing was applied',
+    action: 'enter the real value, which "holdfast configure show --secrets" prints',
+    exitCode: EXIT.configuration,
+  },
   JSON_INVALID: {
     what: 'invalid {what}: {problem}',
     why: 'the JSON does not have the structure that this version expects',
