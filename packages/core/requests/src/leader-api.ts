@@ -29,6 +29,7 @@ import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { guaranteeError } from './guarantee-error.ts';
 import { JoinHandler } from './join-handler.ts';
+import { maskedValueError } from './masked-value-error.ts';
 import { MemberChanges } from './member-changes.ts';
 import { protectedDeletionError } from './protected-deletions.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
@@ -201,6 +202,7 @@ export class LeaderApi {
       unsafeRecoveryError(this.#context, operations) ??
       unsupportedError(configuration.configuration, operations) ??
       secretReferenceError(request, configuration.configuration, featureLevel) ??
+      maskedValueError(request, configuration.configuration) ??
       guaranteeError(this.#context, request) ??
       sharedDataError(this.#context, request) ??
       protectedDeletionError(

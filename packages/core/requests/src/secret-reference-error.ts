@@ -43,7 +43,8 @@ export function secretReferenceError(
   }
 }
 
-function entitiesIn(request: ApiRequest | ReadIndexRequest): Entity[] {
+/** Returns the entities that a request would store. They have not been decoded yet, and may be malformed. */
+export function entitiesIn(request: ApiRequest | ReadIndexRequest): Entity[] {
   if (request.kind === 'attribute' && request.value !== null) {
     const { node, name, value } = request;
     const attributes = [{ rules: [], pairs: [{ name, value }] }];

@@ -191,6 +191,7 @@ export * from './values/expand-variables.ts';
 export * from './values/instance-id.ts';
 export * from './values/ip-address.ts';
 export * from './values/key-identifier.ts';
+export * from './values/masked-values.ts';
 export * from './values/member-name.ts';
 export * from './values/node-attribute.ts';
 export * from './values/objects-in.ts';

@@ -3,12 +3,15 @@ import {
   type Configuration,
   HIDDEN_VALUE,
   HoldfastError,
+  isMaskedValue,
   type SecretTest,
   withoutSecrets,
 } from '@holdfast/model';
 
 /** Stands for a secret that was typed. */
 const TYPED = 'typed-secret';
+/** Marks a secret until it gets its number. Asterisks would not do, because the rest of the value may have some. */
+const MARK = '\0';
 
 /**
  * Replaces the secrets of a configuration with placeholders such as `******2`, and restores them in edited statements.
@@ -27,11 +30,10 @@ export class SecretPlaceholders {
     const originals = stringsIn(configuration);
     let index = 0;
     let count = 0;
-    this.hidden = mapStrings(withoutSecrets(configuration, isSecret), (value, name) => {
+    this.hidden = mapStrings(withoutSecrets(configuration, isSecret, MARK), (value, name) => {
       const original = originals[index++] ?? value;
-      const shown =
-        value === original ? value : value.replaceAll(HIDDEN_VALUE, () => `${HIDDEN_VALUE}${++count}`);
-      if (hasPlaceholder(shown)) this.#values.set(`${name}\n${shown}`, original);
+      const shown = value === original ? value : value.replaceAll(MARK, () => `${HIDDEN_VALUE}${++count}`);
+      if (isMaskedValue(shown)) this.#values.set(`${name}\n${shown}`, original);
       return shown;
     });
   }
@@ -43,7 +45,7 @@ export class SecretPlaceholders {
       let index = 0;
       const map = (value: string) => {
         const other = masked[index++] ?? value;
-        return hasPlaceholder(value) ? value : other;
+        return isMaskedValue(value) ? value : other;
       };
       return { position, statement: mapStrings(statement, map) };
     });
@@ -54,17 +56,13 @@ export class SecretPlaceholders {
     return statements.map(({ statement, position }) => ({
       position,
       statement: mapStrings(statement, (value, name) => {
-        const original = hasPlaceholder(value) ? this.#values.get(`${name}\n${value}`) : value;
+        const original = isMaskedValue(value) ? this.#values.get(`${name}\n${value}`) : value;
         if (original !== undefined) return original;
         const problem = `${name} contains a hidden secret: leave the value unchanged, or enter all of it`;
         throw new HoldfastError('CONFIG_INVALID', { problem }, position);
       }),
     }));
   }
-}
-
-function hasPlaceholder(value: string): boolean {
-  return value === HIDDEN_VALUE || /\*{6}\d/.test(value);
 }
 
 /** Returns all strings in plain data, in order. */

@@ -16,6 +16,7 @@ import { sampleStatus } from '../sample-status.ts';
 const configuration = readConfiguration(`
 primitive power stonith:fence_x params ip=bmc1 password=first-secret
 primitive app Dummy params command="run --token second-secret --fast"
+primitive news Dummy params command="echo ********2026 --token fifth-secret"
 alert chat webhook to "https://hooks.example/third-secret" to "https://hooks.example/fourth-secret"
 property no-quorum-policy=stop db_REPL_INFO=n1
 `);
@@ -65,6 +66,12 @@ describe('an edit of the configuration', () => {
     for (const kept of ['bmc2', 'first-secret', 'fourth-secret', 'db_REPL_INFO'])
       expect(commits[0]).toContain(kept);
     expect(commits[0]).not.toMatch(/third-secret|\*{6}/);
+  });
+
+  it('takes asterisks for text, unless they stand in the place of a secret', async () => {
+    const { text, commits, apply } = await open();
+    await apply(text.replace(/(?<=2026 --token )[^"]+/, 'sixth-secret'));
+    expect(commits[0]).toContain('echo ********2026 --token sixth-secret');
   });
 
   it.each([
