@@ -232,7 +232,15 @@ export function fillTemplate(text: string, values: Readonly<Record<string, strin
     .map((line) =>
       line.startsWith('#')
         ? line
-        : line.replace(/\{([a-z-]+)\}/g, (whole, name: string) => values[name] ?? whole),
+        : line.replace(/\{([a-z-]+)\}/g, (whole, name: string) => quotable(values[name] ?? whole)),
     )
     .join('\n');
+}
+
+/** Examples put a path between the quotes of a shell, and those between the quotes of crm. @throws HoldfastError */
+function quotable(value: string): string {
+  if (!/['"\\]/.test(value)) return value;
+  throw new HoldfastError('USAGE', {
+    problem: `a development cluster cannot use the path ${value}: choose one without quotes and backslashes`,
+  });
 }

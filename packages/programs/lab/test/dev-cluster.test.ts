@@ -113,6 +113,7 @@ test('placeholders in braces are substituted, except in comments and if they hav
   expect(fillTemplate(text, { data: '/d' })).toBe(
     '# {data} is a folder\nprimitive a params x="/d" y="{other}"',
   );
+  expect(() => fillTemplate(text, { data: "/it's" })).toThrow('without quotes');
 });
 
 describe('the external client', () => {

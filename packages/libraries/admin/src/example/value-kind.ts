@@ -16,7 +16,11 @@ const KINDS: Readonly<Record<string, Omit<ValueKind, 'isSecret' | 'isDistinct'>>
   address: { text: 'an IPv4 or IPv6 address', fits: (value) => isIP(value) !== 0 },
   network: { text: 'a network such as 192.0.2.0/24', fits: isNetwork },
   port: { text: 'a port from 1 to 65535', fits: (value) => isNumberUpTo(value, 65_535) && value !== '0' },
-  path: { text: 'an absolute path', fits: (value) => value.startsWith('/') },
+  // Examples put paths into commands, and many stock agents pass them to a shell without quotes.
+  path: {
+    text: 'an absolute path of letters, digits, ".", "_", "+", "@" and "-"',
+    fits: (value) => /^\/[\p{L}\p{N}/._+@-]*$/u.test(value),
+  },
   device: {
     text: 'a device (/dev/..., -U UUID, -L LABEL) or an NFS export (HOST:/PATH)',
     fits: (value) => /^(?:\/|-[UL] ?\S|[^/\s]+:\/)/.test(value),

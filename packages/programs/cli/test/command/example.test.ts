@@ -227,3 +227,14 @@ test('a password passed with --set is not recorded', () => {
   for (const words of [['--set', 'power_password=s3cret'], ['--set=power_password=s3cret']])
     expect(commandLine(['example', 'redis', ...words])).not.toContain('s3cret');
 });
+
+test.each(['/srv/my files', '/srv/a;b', '/srv/$HOME', '/srv/a:b', "/srv/it's"])(
+  'refuses the path %s, which a command would not take for one word',
+  async (path) => {
+    const values = ['address=192.0.2.10', 'device=/dev/sdb', 'power=none'];
+    const { code, err } = await write('nfs-user-space', 'a1,a2', ...values, `directory=${path}`);
+    expect(err).toContain('an absolute path of letters, digits');
+    expect(code).not.toBe(0);
+    expect((await write('nfs-user-space', 'a1,a2', ...values, 'directory=/srv/données_1.a-b')).code).toBe(0);
+  },
+);
