@@ -76,6 +76,15 @@ path after \`!\` is left out. The files of a systemd unit below \`/etc/systemd/s
 attribute.`,
     example: `${WEB} meta same-files="/etc/nginx /etc/ssl/shop"`,
   },
+  'node-local': {
+    values: 'boolean',
+    byDefault: '`false`',
+    meaning: `Declares that no other node uses the device of a filesystem resource, although it has the same name or UUID there. Without
+it, the cluster refuses to clone a filesystem such as ext4 for writing, or to mount it by two resources on different nodes. **On a shared disk,
+this attribute lets the cluster destroy the filesystem.** Pacemaker has no such attribute.`,
+    example: `primitive scratch ocf:holdfast:filesystem params device=/dev/nvme1n1 directory=/srv/scratch fstype=xfs \\
+  meta node-local=true op monitor interval=20s\nclone scratches scratch`,
+  },
   priority: {
     byDefault: '`0`',
     meaning: `Resources with a higher priority are placed first. If the nodes lack the [capacity](utilization.md) for all

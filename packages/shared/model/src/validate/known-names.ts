@@ -55,6 +55,8 @@ const COMMON_META: Readonly<Record<string, ValueType>> = {
   is_template: 'boolean',
   /** Holdfast extension: the paths that must have the same content on all nodes. */
   'same-files': 'text',
+  /** Holdfast extension, a boolean. Its type is `text`, because older nodes accept any value. */
+  'node-local': 'text',
   /** A boolean for groups. Its type is frozen as `text`, because older nodes accept any value. */
   collocated: 'text',
 };
