@@ -4,7 +4,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { listMounts } from '../ocf/filesystem/mounts.ts';
 import { BuiltAgents, isMissing, isRoot } from './built-agents.ts';
 
@@ -90,6 +90,45 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     expect(inside(`cat "${directory}/data"`)).toBe('kept');
     await agents.expectCode(AGENT, 'stop', parameters, 0);
   }, 60_000);
+
+  const CLONE = { CRM_meta_clone: '0', CRM_meta_clone_max: '2' };
+
+  test.each(['ext4', 'auto'])('of the type %s is not mounted for writing by a clone', async (fstype) => {
+    const cloned = { ...parameters, ...CLONE, fstype };
+    const result = await agents.expectCode(AGENT, 'start', cloned, 2);
+    expect(result.exitReason).toMatch(/ext4.*node-local=true/);
+    expect(mountPoints()).not.toContain(directory);
+    await agents.expectCode(AGENT, 'stop', cloned, 0);
+  });
+
+  test('is mounted by a clone if it is local to the node, has no disk, or has one instance', async () => {
+    for (const allowed of [
+      { CRM_meta_node_local: 'true' },
+      { CRM_meta_clone_max: '1' },
+      { device: 'none', fstype: 'tmpfs' },
+      { device: elsewhere, fstype: 'none', options: 'bind' },
+    ]) {
+      await agents.expectCode(AGENT, 'start', { ...parameters, ...CLONE, ...allowed }, 0);
+      await agents.expectCode(AGENT, 'stop', { ...parameters, ...CLONE, ...allowed }, 0);
+    }
+  });
+
+  test.each([
+    ['a journal to replay', 'feature needs_recovery', 'ext4', 0],
+    ['a journal to replay', 'feature needs_recovery', 'auto', 0],
+    ['deleted files to free', 'ssv last_orphan 11', 'ext4', 1],
+  ])('with %s is not changed by a read-only clone (%s, %s)', async (_name, damage, fstype, rcCode) => {
+    inside(`debugfs -w -R "${damage}" "${image}" 2>&1`);
+    const device = inside(`losetup --find --show "${image}"`).trim();
+    onTestFinished(() => void inside(`losetup --detach ${device}`));
+    const checksum = () => inside(`sha256sum < ${device}`);
+    const before = checksum();
+    const cloned = { ...parameters, ...CLONE, device, fstype, options: 'ro' };
+    const result = await agents.run(AGENT, 'start', cloned);
+    await agents.expectCode(AGENT, 'stop', cloned, 0);
+    expect(checksum()).toBe(before);
+    expect(result.rcCode).toBe(rcCode);
+  });
 
   test('that is busy fails to stop with force_unmount=no', async () => {
     const gentle = { ...parameters, force_unmount: 'no' };

@@ -20,6 +20,8 @@ import {
   parameter,
   pathExists,
 } from '@holdfast/agent-sdk';
+import { isBindMount, isReadOnlyMount, isShareableType } from '@holdfast/model';
+import { secureDiskAccess } from './disk-access.ts';
 import { isNamed, listMounts, type Mount, mountPointOf, resolvePath, usersOf } from './mounts.ts';
 import { OtherMounts } from './other-mounts.ts';
 import { unmount } from './unmount.ts';
@@ -60,8 +62,6 @@ type Context = AgentContext<typeof PARAMETERS>;
 
 /** Matches a device given by UUID or label, in the syntax of `mount`. */
 const BY_TAG = /^-([UL])\s+(\S+)$/;
-/** Filesystems that several nodes may mount at once. */
-const CLUSTER_FILESYSTEMS = ['gfs2', 'ocfs2'];
 /** Mount options of a file system that is no longer writable. Since Linux 6.15, ext4 keeps `rw` after an error. */
 const BROKEN = ['ro', 'emergency_ro', 'shutdown'] as const;
 const BLKID_NOT_FOUND = 2;
@@ -112,9 +112,17 @@ export const filesystem = defineAgent({
 
   async start(context) {
     const { device, directory, fstype, options } = context.parameters;
+    const source = isBind(context) ? undefined : (await sourceNames(context))?.[0];
+    const required = source
+      ? await secureDiskAccess(context, { source, fstype, options: optionsOf(context) })
+      : [];
     mkdirSync(directory, { recursive: true });
     const path = resolvePath(directory);
-    const all = [...(isImage(device) ? ['loop'] : []), ...(options === undefined ? [] : [options])];
+    const all = [
+      ...(isImage(device) ? ['loop'] : []),
+      ...(options === undefined ? [] : [options]),
+      ...required,
+    ];
     const args = [
       '-t',
       fstype,
@@ -183,8 +191,8 @@ function requireUnused(context: Context, names: readonly string[]): void {
 
 /** Returns the names of the device if only one node at a time may mount it, and otherwise none. */
 async function exclusiveNames(context: Context): Promise<string[]> {
-  const isShareable =
-    optionsOf(context).includes('ro') || CLUSTER_FILESYSTEMS.includes(context.parameters.fstype);
+  const options = optionsOf(context);
+  const isShareable = isReadOnlyMount(options) || isShareableType(context.parameters.fstype, options);
   return isShareable || isBind(context) ? [] : ((await sourceNames(context)) ?? []);
 }
 
@@ -223,7 +231,7 @@ function optionsOf({ parameters }: Context): string[] {
 }
 
 function isBind(context: Context): boolean {
-  return optionsOf(context).some((option) => option === 'bind' || option === 'rbind');
+  return isBindMount(optionsOf(context));
 }
 
 /** Returns the names that the kernel may show for the device, or undefined if the device is missing. */

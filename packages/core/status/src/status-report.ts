@@ -1,6 +1,13 @@
 import { isCutOff, isMerelyExpired, isVotePresent, stalledAtMs, stallOf } from '@holdfast/cluster-state';
 import { countVoters, isMajority, majoritySize } from '@holdfast/consensus';
-import { findSharedAddresses, findSharedData, findUnsupported, isTrue, plainValue } from '@holdfast/model';
+import {
+  findSharedAddresses,
+  findSharedData,
+  findSharedDisks,
+  findUnsupported,
+  isTrue,
+  plainValue,
+} from '@holdfast/model';
 import { RUNNING_TWICE } from '@holdfast/operator-state';
 import { neverJoined } from '@holdfast/planning';
 import type { NodeModes } from '@holdfast/policy-engine';
@@ -430,6 +437,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   const hosts = [...state.members.values()].flatMap(({ name, witness }) => (witness ? [] : name));
   for (const { level, id, problem } of findSharedData(state.configuration.configuration, hosts))
     if (level === 'error') warn('SHARED_DATA', `${problem}.`, { resources: [id] });
+  for (const { id, problem } of findSharedDisks(state.configuration.configuration))
+    warn('SHARED_DATA', `${problem}.`, { resources: [id] });
   for (const { problem } of findUnsupported(state.configuration.configuration))
     warn('CONFIGURATION_IGNORED', `The cluster ignores part of its configuration. ${problem}.`);
   for (const { id, fixedTarget, byHost } of context.fenceSetup.devices)

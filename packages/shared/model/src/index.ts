@@ -59,6 +59,7 @@ export {
   operationsThatFence,
 } from './configuration/guarantee.ts';
 export * from './configuration/maintenance-timers.ts';
+export * from './configuration/mount-sharing.ts';
 export { FAILOVER_ALTERNATIVES, REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
 export {
@@ -171,6 +172,7 @@ export {
   dataParameterOf,
   findSharedData,
 } from './validate/find-shared-data.ts';
+export { FILESYSTEM_AGENT_TYPES, findSharedDisks, hasFilesystems } from './validate/find-shared-disks.ts';
 export type { Finding } from './validate/finding.ts';
 export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';
 export { agentsIn, namedAgents } from './validate/named-agents.ts';

@@ -41,7 +41,7 @@ export function exclusions({ constraints, tags }: Configuration): (a: Owner, b: 
 }
 
 /** Returns the ids by which a constraint can refer to a top-level resource or a part of it. */
-function namesIn(resource: Resource, tags: Configuration['tags']): Set<string> {
+export function namesIn(resource: Resource, tags: Configuration['tags']): Set<string> {
   const names = new Set(
     resourceParts(resource).flatMap((each) => [
       each.id,
@@ -52,7 +52,7 @@ function namesIn(resource: Resource, tags: Configuration['tags']): Set<string> {
   return names;
 }
 
-function isPromotedRole(role: string | undefined): boolean {
+export function isPromotedRole(role: string | undefined): boolean {
   return /^(promoted|master)$/i.test(role ?? '');
 }
 

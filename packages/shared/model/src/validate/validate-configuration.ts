@@ -18,6 +18,7 @@ import { findProposalErrors } from './find-proposal-errors.ts';
 import { findRedisRisks } from './find-redis-risks.ts';
 import { findSharedAddresses } from './find-shared-addresses.ts';
 import { findSharedData } from './find-shared-data.ts';
+import { findSharedDisks } from './find-shared-disks.ts';
 import { findTooManyPairs } from './find-too-many-pairs.ts';
 import type { Finding } from './finding.ts';
 
@@ -70,7 +71,7 @@ export function validateConfiguration(
 function sharedDataWarnings(configuration: Configuration, nodes?: readonly string[]): Finding[] {
   const names = nodes ?? configuration.nodes.map(({ name }) => name);
   const found = findSharedData(configuration, names.length > 0 ? names : ['any node']);
-  return found.map((each) => ({ ...each, level: 'warning' }));
+  return [...found, ...findSharedDisks(configuration)].map((each) => ({ ...each, level: 'warning' }));
 }
 
 /** Warns about location constraints that name an unknown node. This is allowed, but is often a typo. */
