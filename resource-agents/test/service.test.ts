@@ -91,7 +91,8 @@ describe('a service', () => {
     await agents.expectCode('service', 'start', parameters, 0);
     const result = await agents.expectCode('service', 'stop', parameters, 0);
     expect(result.execTimeMs).toBeGreaterThan(450);
-    // Without `stop_timeout`, the stop would wait ten seconds.
+    expect(result.exitReason).toMatch(/was killed, because it had not exited after 0.5 s/);
+    // Without `stop_timeout`, the stop would wait for most of its own timeout.
     expect(result.execTimeMs).toBeLessThan(10_000);
     await agents.expectCode('service', 'monitor', parameters, 7);
   });

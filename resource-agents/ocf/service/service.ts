@@ -77,8 +77,7 @@ const PARAMETERS = {
     text: 'Time between the stop signal and SIGKILL',
     longText:
       'How long the command may take to exit after the stop signal. It is then killed with all its child ' +
-      'processes. The timeout of the stop operation also limits the wait.',
-    default: 10_000,
+      'processes. Default and upper limit: the timeout of the stop operation, less a few seconds.',
   }),
 };
 
@@ -162,10 +161,9 @@ export const service = defineAgent({
   },
 
   async stop(context) {
-    const graceMs = Math.max(
-      0,
-      Math.min(context.parameters.stop_timeout, context.remainingMs - KILL_RESERVE_MS),
-    );
+    const { remainingMs, parameters } = context;
+    const availableMs = Math.max(remainingMs - KILL_RESERVE_MS, remainingMs / 2);
+    const graceMs = Math.min(parameters.stop_timeout ?? availableMs, availableMs);
     await new SupervisedProcess(context).stop({ signal: stopSignalOf(context), graceMs });
   },
 });

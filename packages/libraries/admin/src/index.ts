@@ -129,6 +129,7 @@ export { incidentListLines, postMortemLines } from './history/format-incidents.t
 export { fetchHistoricalState } from './history/historical-state.ts';
 export { dayBefore, readTime, timeText } from './history/read-time.ts';
 export { statusDifference } from './history/status-difference.ts';
+export { stopRemarksSince } from './history/stop-remarks.ts';
 export { collectSupportBundle } from './history/support-bundle.ts';
 export { type DurationLimits, readDuration } from './read-duration.ts';
 export { DisplayReader } from './reading/display-reader.ts';

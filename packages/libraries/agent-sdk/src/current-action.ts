@@ -15,6 +15,8 @@ export interface CurrentAction {
   readonly started: Map<string, StartedProgram>;
   /** Whether the agent has called `waitUntil`. */
   hasWaited?: true;
+  /** Says that a program did not exit in time, and was killed. */
+  kill?: string;
 }
 
 /** A hosted agent runs the actions of several resources at once, so this cannot be a plain variable. */

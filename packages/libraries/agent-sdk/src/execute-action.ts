@@ -62,7 +62,11 @@ async function dispatch<P extends Parameters>(
     }
     const own = Object.hasOwn(agent.actions ?? {}, action) ? agent.actions?.[action] : undefined;
     if (own) return await own(contextOf({ parameters: {} }, options));
-    if (action === 'stop') return { code: await stopDespiteParameters(agent, options) };
+    if (action === 'stop') {
+      const code = await stopDespiteParameters(agent, options);
+      const reason = currentAction.getStore()?.kill;
+      return reason === undefined ? { code } : { code, reason };
+    }
     return { code: await perform(agent, action, contextOf(agent, options)) };
   } catch (error) {
     if (error instanceof AgentError) return { code: error.exitCode, reason: error.message };

@@ -37,11 +37,11 @@ function sendResponse(answer: HostedResponse): void {
   writeSync(RESPONSE_FD, `${JSON.stringify(answer)}\n`);
 }
 
-/** Returns the `ocf-exit-reason` line for stderr, or an empty string if the action succeeded. */
+/** Returns the `ocf-exit-reason` line for stderr, or an empty string if the result has no reason. */
 export function reasonLine(
-  { code, reason }: ActionResult,
+  { reason }: ActionResult,
   environment: Readonly<Record<string, string | undefined>>,
 ): string {
-  if (reason === undefined || code === EXIT_CODE.ok) return '';
+  if (reason === undefined) return '';
   return `${environment.OCF_EXIT_REASON_PREFIX ?? 'ocf-exit-reason:'}${reason.replaceAll('\n', ' ')}\n`;
 }

@@ -1,6 +1,6 @@
 // The directory is in memory. It is written synchronously, because the thread pool may be waiting for a stalled disk.
 import { existsSync, mkdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { UnitProperties } from './unit-properties.ts';
 
 /** systemd's runtime unit directory, which is cleared at boot. */
@@ -13,21 +13,26 @@ const DROP_IN = '50-holdfast.conf';
  * it cannot be written, which is no reason to leave the service down.
  */
 export function writeDropIn(directory: string, unit: string): boolean {
-  if (!existsSync(directory)) return false;
   const order = `[Unit]\nDescription=${unit}, run by the Holdfast cluster\nBefore=holdfastd.service\n`;
   const content = unit.endsWith('.service') ? `${order}\n[Service]\nRestart=no\n` : order;
+  return writeUnitFile(directory, `${unit}.d/${DROP_IN}`, content);
+}
+
+/** Writes a unit or a drop-in. Returns false if that is impossible. */
+export function writeUnitFile(directory: string, path: string, content: string): boolean {
+  if (!existsSync(directory)) return false;
   try {
-    mkdirSync(join(directory, `${unit}.d`), { recursive: true });
-    writeFileSync(join(directory, `${unit}.d`, DROP_IN), content);
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), content);
     return true;
   } catch {
     return false;
   }
 }
 
-export function removeDropIn(directory: string, unit: string): void {
+export function removeDropIn(directory: string, unit: string, name = DROP_IN): void {
   try {
-    rmSync(join(directory, `${unit}.d`, DROP_IN));
+    rmSync(join(directory, `${unit}.d`, name));
     rmdirSync(join(directory, `${unit}.d`));
   } catch {
     // The cluster has not started the unit, or the directory has other drop-ins.

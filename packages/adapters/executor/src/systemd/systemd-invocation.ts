@@ -47,7 +47,10 @@ async function perform(
     else if (!error.report.timedOut) return error.report;
     else return { ...error.report, ...(await explainTimeout(operation, error.report, systemctl)) };
   }
-  const { rcCode, stderr = '', mainPid } = outcome;
-  const explanation = rcCode === OCF.ok ? { stderr } : await explainFailure(operation, outcome, systemctl);
+  const { rcCode, stderr = '', mainPid, remark } = outcome;
+  const explanation =
+    rcCode === OCF.ok
+      ? { stderr, ...(remark && { exitReason: remark }) }
+      : await explainFailure(operation, outcome, systemctl);
   return { code: rcCode, stdout: '', ...explanation, ...(mainPid !== undefined && { mainPid }) };
 }

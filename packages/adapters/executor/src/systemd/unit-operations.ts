@@ -5,9 +5,17 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { processesOf } from './control-group.ts';
 import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
+import { KILL_RESERVE_MS, StopLimit } from './stop-limit.ts';
 import type { SystemctlSession } from './systemctl-session.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
-import { hasJob, isDown, isEnding, type UnitProperties, unitsIn } from './unit-properties.ts';
+import {
+  hasJob,
+  isDown,
+  isEnding,
+  stopTimeoutMsOf,
+  type UnitProperties,
+  unitsIn,
+} from './unit-properties.ts';
 import {
   isStopped,
   leftoversOf,
@@ -34,6 +42,8 @@ export interface UnitOutcome extends Partial<UnitVerdict> {
   /** The error output of systemctl. */
   readonly stderr?: string;
   readonly mainPid?: number;
+  /** What the operator should know of a success. */
+  readonly remark?: string;
 }
 
 /** The operations that units support. The unit's state decides the result: systemctl only reports that a job has ended. */
@@ -142,25 +152,31 @@ function outcomeOfStart(tree: UnitTree): UnitOutcome {
 }
 
 async function stop(operation: UnitOperation): Promise<UnitOutcome> {
-  const { run, name, session } = operation;
+  const { run, name, session, context } = operation;
   const report = await session.request(STOP, name);
   // systemd knows every running unit, even without its file. But a `service` that it does not know may have been
   // started by an init script that has been removed since.
   if (isRefusal(report) && (report.code !== NO_SUCH_UNIT || run.class === 'service'))
     return outcomeOf(report);
   let hasSignalled = false;
+  const limit = new StopLimit(operation);
+  const interrupted = new Set<string>();
   for (;;) {
     const tree = await session.read(name);
+    await limit.watch(unitsOf(tree));
     const remaining = unitsOf(tree).filter((each) => !isStopped(each));
     const [first] = remaining;
     if (first === undefined) {
-      await release(operation, tree);
-      return { rcCode: OCF.ok };
+      await release(operation, tree, limit.release(unitsOf(tree)));
+      return { rcCode: OCF.ok, remark: [...interrupted, ...limit.remarks].join('; ') };
     }
     // A run of a timer's job may finish by itself, unless too little time would be left to end it.
-    if (isTimer(tree.unit) && isStopped(tree.unit) && !isPastHalfTime(operation)) {
-      await session.pause(`${first.name} is still running`);
-      continue;
+    if (isTimer(tree.unit) && isStopped(tree.unit)) {
+      if (!isPastHalfTime(operation) || context.remainingMs() > stopTimeoutMsOf(first) + KILL_RESERVE_MS) {
+        await session.pause(`${first.name} is still running`);
+        continue;
+      }
+      interrupted.add(`the run of ${first.name} was interrupted, because it had not finished in time`);
     }
     // The job is waiting, or a socket or a package upgrade has replaced it or has started the unit again.
     const unmoved = remaining.filter((each) =>
@@ -191,13 +207,18 @@ async function repeatStop({ session }: UnitOperation, units: readonly UnitProper
 /**
  * Removes the drop-ins of a stopped unit. systemd forgets the files of a failed unit without a reload once the failure,
  * which the cluster has recorded, is reset.
+ * @param isOutdated whether systemd has loaded other files that have been removed
  */
-async function release({ name, unitDirectory, session }: UnitOperation, tree: UnitTree): Promise<void> {
+async function release(
+  { name, unitDirectory, session }: UnitOperation,
+  tree: UnitTree,
+  isOutdated: boolean,
+): Promise<void> {
   const units = unitsOf(tree);
   for (const each of units) removeDropIn(unitDirectory, each.name);
   const failed = units.filter(({ ActiveState }) => ActiveState === 'failed');
   if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
-  if (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn))
+  if (isOutdated || (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn)))
     await session.request(['daemon-reload']);
 }
 

@@ -44,6 +44,8 @@ const PROPERTIES = [
   'CacheDirectory',
   'LogsDirectory',
   'Where',
+  'TimeoutStopUSec',
+  'SendSIGKILL',
 ] as const;
 
 type Property = (typeof PROPERTIES)[number];
@@ -100,4 +102,21 @@ export function hasJob({ Job }: UnitProperties): boolean {
 /** Whether the service has exited by itself, and systemd is cleaning up after it. That may take minutes. */
 export function isEnding(unit: UnitProperties): boolean {
   return unit.ActiveState === 'deactivating' && !hasJob(unit);
+}
+
+const SPAN_UNITS_MS: Readonly<Record<string, number>> = {
+  us: 0.001,
+  ms: 1,
+  s: 1000,
+  min: 60_000,
+  h: 3_600_000,
+};
+
+/** Returns how long systemd waits before it kills a service. Days and more count as no limit. */
+export function stopTimeoutMsOf({ TimeoutStopUSec }: UnitProperties): number {
+  const parts = TimeoutStopUSec.split(' ').map((each) => {
+    const [, count, unit = ''] = /^([\d.]+)([a-z]+)$/.exec(each) ?? [];
+    return Number(count) * (SPAN_UNITS_MS[unit] ?? Number.NaN);
+  });
+  return parts.reduce((sum, each) => sum + each) || Number.POSITIVE_INFINITY;
 }

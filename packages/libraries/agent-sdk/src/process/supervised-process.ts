@@ -102,12 +102,17 @@ export class SupervisedProcess {
     return this.#members();
   }
 
-  /** Stops the program and all its descendants. @throws AgentError if a process survives SIGKILL */
+  /**
+   * Stops the program and all its descendants. If they have to be killed after the grace period, a stop action reports
+   * that as its exit reason. @throws AgentError if a process survives SIGKILL
+   */
   async stop(options: { signal?: NodeJS.Signals; graceMs: number }): Promise<void> {
     const endMs = performance.now() + options.graceMs;
     const recorded = this.#recorded();
     signalAll(this.#members(recorded), options.signal ?? 'SIGTERM');
     while (this.#members(recorded).length > 0 && performance.now() < endMs) await pause();
+    const [survivor] = this.#members(recorded);
+    if (survivor !== undefined && options.signal !== 'SIGKILL') noteKill(survivor, options.graceMs);
     const killEndMs = performance.now() + KILL_WAIT_MS;
     for (let living = this.#members(recorded); living.length > 0; living = this.#members(recorded)) {
       if (performance.now() > killEndMs) throw new AgentError(`process ${living[0]} survived SIGKILL`);
@@ -180,6 +185,13 @@ function readPidFile(path: string): Recorded | undefined {
   throw new AgentError(
     `${path} names the running process ${pid}, but was truncated or written by another program`,
   );
+}
+
+function noteKill(pid: number, graceMs: number): void {
+  const action = currentAction.getStore();
+  // Without a grace period, the kill was intended.
+  if (!action || graceMs === 0) return;
+  action.kill = `process ${pid} was killed, because it had not exited after ${(graceMs / 1000).toFixed(1)} s`;
 }
 
 function pause(): Promise<void> {

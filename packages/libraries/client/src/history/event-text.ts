@@ -97,7 +97,8 @@ function auditText({ who, host, action, reason, version }: EventFields['audit'])
 /** Describes a finished operation and its duration, including the agent's exit reason if it failed. */
 function operationText(fields: EventFields['operation-ended']): string {
   const { resource, operation, node, failed, tookMs, rcCode, targetRc = OCF.ok, opStatus, reason } = fields;
-  if (!failed) return `${resource}: ${operation} on ${node} succeeded after ${durationText(tookMs)}`;
+  const remark = stopRemarkOf(fields) === undefined ? '' : `: ${reason}`;
+  if (!failed) return `${resource}: ${operation} on ${node} succeeded after ${durationText(tookMs)}${remark}`;
   if (operation === 'monitor' && rcCode === OCF.notRunning)
     return `${resource} was found stopped on ${node}${reason === null ? '' : `: ${reason}`}`;
   if (isFoundRunning(fields))
@@ -105,6 +106,12 @@ function operationText(fields: EventFields['operation-ended']): string {
   const found = unexpectedCodeText(rcCode, targetRc) ?? `exit code ${rcCode}`;
   const code = opStatus === OP_STATUS.timeout ? 'timed out' : found;
   return `${resource}: ${operation} on ${node} FAILED after ${durationText(tookMs)}: ${reason ?? code}`;
+}
+
+/** Returns what the agent has said of a successful stop, such as that it had to kill the service. */
+export function stopRemarkOf(fields: EventFields['operation-ended']): string | undefined {
+  const { resource, operation, node, failed, reason } = fields;
+  return operation === 'stop' && !failed && reason ? `stop of ${resource} on ${node}: ${reason}` : undefined;
 }
 
 /** Returns whether a monitor found a resource running that should be stopped, which is not an outage. */

@@ -3,7 +3,7 @@ import type { HistoryEvent } from '@holdfast/protocol';
 import { groupEvents } from './event-groups.ts';
 import { CLUSTER_EVENTS, isFault, isOperatorRequest, known } from './event-kinds.ts';
 import { oneElectionPerTerm, primaryEvents } from './event-order.ts';
-import { durationText, eventText } from './event-text.ts';
+import { durationText, eventText, stopRemarkOf } from './event-text.ts';
 import { QuorumLosses } from './quorum-losses.ts';
 import { foldRepeats, type Line, lineOf, repeatKey } from './repeats.ts';
 import { resourceMoves } from './resource-moves.ts';
@@ -173,6 +173,8 @@ function effectOf(event: HistoryEvent, quorum: QuorumLosses): Line[] {
   if (typed?.event === 'leader-changed' || typed?.event === 'member-admitted')
     return linesOf([event], quorum);
   if (typed?.event === 'quorum-reached' && quorum.beginningOf(event)) return linesOf([event], quorum);
+  const remark = typed?.event === 'operation-ended' && stopRemarkOf(typed.fields);
+  if (remark) return [lineOf(event, remark)];
   if (typed?.event === 'fencing-failed')
     return [lineOf(event, `fencing of ${typed.fields.target} FAILED: ${typed.fields.reason}`)];
   // A watchdog has no agent run that would show the fencing.

@@ -4,6 +4,7 @@ import {
   escapeForTerminal,
   type Goal,
   type Staleness,
+  stopRemarksSince,
   waitForOutcome,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
@@ -82,6 +83,8 @@ export abstract class HoldfastCommand extends Command {
   protected readonly keepsJsonList: boolean = false;
 
   #staleness: Staleness | undefined;
+  readonly #beganAtMs = Date.now();
+  readonly #remarks = new Set<string>();
 
   protected override async init(): Promise<void> {
     await super.init();
@@ -165,8 +168,17 @@ export abstract class HoldfastCommand extends Command {
       index,
       timeoutMs,
     });
+    await this.warnOfKills(client);
     this.printLines('the cluster has carried out the request');
     return result;
+  }
+
+  /** Prints the remarks on the stops since the command began, each once. A stop that had to kill still succeeds. */
+  protected async warnOfKills(client: ControlClient): Promise<void> {
+    for (const remark of await stopRemarksSince(client, this.#beganAtMs)) {
+      if (!this.#remarks.has(remark)) this.logToStderr(`warning: ${remark}`);
+      this.#remarks.add(remark);
+    }
   }
 
   /** Prints a message, escaping control characters if the output is a terminal. */

@@ -26,6 +26,8 @@ export abstract class ResourceCommand extends EditCommand {
     operation: string,
     condition: (status: StatusReport) => boolean,
   ): Promise<StatusReport> {
-    return waitUntilStable(client, { resource, operation, timeoutMs, condition });
+    const status = await waitUntilStable(client, { resource, operation, timeoutMs, condition });
+    await this.warnOfKills(client);
+    return status;
   }
 }

@@ -132,6 +132,7 @@ export class ResourceMove extends ResourceCommand {
       const [resource = id] = reportsOf(await client.status(), id)[0]?.parents ?? [];
       const wait = { resource, operation: `moving ${id}`, timeoutMs: this.waitOf(flags), target: node };
       status = await waitUntilStable(client, { ...wait, condition, isAbandoned });
+      await this.warnOfKills(client);
     } catch (error) {
       if (migration.problem === undefined) {
         await this.#rollBack(client, id, { before, isAtTarget });
