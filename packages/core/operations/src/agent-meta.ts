@@ -26,8 +26,11 @@ export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): G
 /** Returns the parts of the cluster's state that Holdfast's own agents need in every run, also without a leader. */
 export function currentMeta(
   resource: NonNullable<GraphAction['resource']>,
-  { configuration, timing }: ReplicatedState,
+  { configuration, timing, featureLevel }: ReplicatedState,
 ): Record<string, string> | undefined {
+  // The executor keeps the records of timers and checks the settings of DRBD only once all nodes do.
+  if (resource.type?.endsWith('.timer') || resource.provider === 'linbit')
+    return { CRM_meta_feature_level: String(featureLevel) };
   if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
   return isOwnDatabaseAgent(resource) ? { CRM_meta_tolerance: String(timing.toleranceMs) } : undefined;
 }

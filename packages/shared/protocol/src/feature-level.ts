@@ -6,6 +6,6 @@
  * | level | what it adds |
  * |---|---|
  * | 1 | the store, log and messages of format 1 |
- * | 2 to 10 | what `docs/internals/formats.md` lists under that level |
+ * | 2 to 11 | what `docs/internals/formats.md` lists under that level |
  */
-export const FEATURE_LEVEL = 10;
+export const FEATURE_LEVEL = 11;
