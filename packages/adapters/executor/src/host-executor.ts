@@ -100,6 +100,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
       host: {
         locator,
         systemctl,
+        commandDirectory: options.commandDirectory,
         ...(options.unitDirectory === undefined ? {} : { unitDirectory: options.unitDirectory }),
       },
       runFolder,

@@ -85,6 +85,7 @@ export {
   skippedEntriesText,
 } from './configuration/skipped-entries.ts';
 export { isStorage } from './configuration/stateful-agents.ts';
+export * from './configuration/timer-records.ts';
 export {
   type BlockById,
   plainValue,

@@ -51,4 +51,6 @@ export interface InvocationHost {
   readonly systemctl: string | undefined;
   /** systemd's runtime unit directory, which is cleared at boot. @default /run/systemd/system */
   readonly unitDirectory?: string;
+  /** Directory of the cluster commands such as crm_attribute; undefined without a daemon. */
+  readonly commandDirectory?: string | undefined;
 }

@@ -9,7 +9,7 @@ import { UNIT_OPERATIONS, type UnitOperation, type UnitOutcome } from './unit-op
 
 /** Builds the procedure for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
-  const { systemctl, unitDirectory = UNIT_DIRECTORY } = host;
+  const { systemctl, commandDirectory, unitDirectory = UNIT_DIRECTORY } = host;
   if (systemctl === undefined)
     return { rcCode: OCF.notInstalled, reason: 'systemd is not running on this host' };
   const name = unitName(run.type);
@@ -28,7 +28,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
     exitCode: (code) => code,
     procedure: (context) => {
       const session = new SystemctlSession(context);
-      return perform({ run, name, unitDirectory, session, context }, operate, systemctl);
+      return perform({ run, name, unitDirectory, commandDirectory, session, context }, operate, systemctl);
     },
   };
 }

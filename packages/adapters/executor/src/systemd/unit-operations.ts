@@ -7,6 +7,7 @@ import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
 import { KILL_RESERVE_MS, StopLimit } from './stop-limit.ts';
 import type { SystemctlSession } from './systemctl-session.ts';
+import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
 import {
   hasJob,
@@ -32,6 +33,7 @@ export interface UnitOperation {
   readonly run: AgentRun;
   readonly name: string;
   readonly unitDirectory: string;
+  readonly commandDirectory: string | undefined;
   readonly session: SystemctlSession;
   readonly context: ProcedureContext;
 }
@@ -83,7 +85,7 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
     const controlled = [tree.unit, ...tree.parts.filter((each) => written.includes(each.name))];
     if (!controlled.every(hasLoadedDropIn)) await session.request(['daemon-reload']);
     if (!wasControlled && isStray(tree, unitDirectory)) command = 'restart';
-    if (isTimer(tree.unit)) await forgetEarlierRuns(operation, tree);
+    if (isTimer(tree.unit)) await prepareTimer(operation, tree);
   }
   const outcome = await activate(operation, command);
   return outcome.rcCode === OCF.ok ? awaitAnswer(operation, outcome) : outcome;
@@ -105,17 +107,11 @@ function isStray(tree: UnitTree, unitDirectory: string): boolean {
   return isRunning && !starters.some((each) => hasDropIn(unitDirectory, each));
 }
 
-/**
- * With `Persistent=true`, a timer makes up for the runs that this host has missed, although other nodes have made them.
- * A failure of the job on this host is as outdated.
- */
-async function forgetEarlierRuns({ name, session }: UnitOperation, { unit, parts }: UnitTree): Promise<void> {
-  if (unit.Persistent === 'yes' && isDown(unit)) {
-    const { code, stderr } = await session.request(['clean', '--what=state'], name);
-    if (code !== 0) throw new Error(`its last run could not be forgotten: ${stderr.trim()}`);
-  }
-  const failed = parts.filter(({ ActiveState }) => ActiveState === 'failed');
-  if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
+async function prepareTimer(operation: UnitOperation, tree: UnitTree): Promise<void> {
+  await takeOverRuns(operation, tree);
+  // A failure of the job on this host is outdated.
+  const failed = tree.parts.filter(({ ActiveState }) => ActiveState === 'failed');
+  if (failed.length > 0) await operation.session.request(['reset-failed'], ...namesOf(failed));
 }
 
 /** Waits until a started service passes its checks, or has ended. */
@@ -167,11 +163,13 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
     const remaining = unitsOf(tree).filter((each) => !isStopped(each));
     const [first] = remaining;
     if (first === undefined) {
-      await release(operation, tree, limit.release(unitsOf(tree)));
+      const hasTimerFiles = isTimer(tree.unit) && (await handOverRuns(operation, tree));
+      await release(operation, tree, limit.release(unitsOf(tree)) || hasTimerFiles);
       return { rcCode: OCF.ok, remark: [...interrupted, ...limit.remarks].join('; ') };
     }
     // A run of a timer's job may finish by itself, unless too little time would be left to end it.
     if (isTimer(tree.unit) && isStopped(tree.unit)) {
+      if (isDown(first)) await cancelUnrecordedRun(operation);
       if (!isPastHalfTime(operation) || context.remainingMs() > stopTimeoutMsOf(first) + KILL_RESERVE_MS) {
         await session.pause(`${first.name} is still running`);
         continue;
@@ -239,6 +237,7 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
       await session.pause(`${name} is changing its state`);
       continue;
     }
+    if (run.intervalMs === 0 && isTimer(tree.unit)) await catchUpRecord(operation);
     if (run.intervalMs === 0) return { ...probeVerdictOf(tree), mainPid };
     const verdict = verdictOf(tree);
     if (run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };

@@ -28,6 +28,7 @@ const PROPERTIES = [
   'RequiredBy',
   'BoundBy',
   'Persistent',
+  'TimersCalendar',
   'ActiveEnterTimestampMonotonic',
   'ExecStartPre',
   'User',

@@ -12,6 +12,7 @@ import { systemctlQuery } from '../machines/host-unit-risks.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { ReadinessWatcher } from '../readiness/readiness-watcher.ts';
 import { FILES_PROTOCOL } from '../readiness/same-files.ts';
+import { TimerRecordCleaner } from '../readiness/timer-record-cleaner.ts';
 import { UnitWatcher } from '../readiness/unit-watcher.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
 import { readBootId } from './boot-id.ts';
@@ -19,6 +20,7 @@ import type { MemberOptions } from './member-options.ts';
 import type { Observer } from './observer.ts';
 
 const UNITS = 'the check of systemd units';
+const TIMERS = 'the records of timers';
 const READINESS = 'the checks of readiness';
 /** How long a background check waits for systemd or a peer. Nobody waits for its result. */
 const CHECK_TIMEOUT_MS = 20_000;
@@ -131,6 +133,10 @@ export class Observers {
       ['early warnings', node.early],
       ['the DRBD watcher', new DrbdWatcher({ seen, runner })],
       [UNITS, units],
+      [
+        TIMERS,
+        new TimerRecordCleaner({ seen, isLeader, onError: (error) => options.faults.report(TIMERS, error) }),
+      ],
       [READINESS, this.readiness],
       ['the check of the certificate', certificateWatcher(options)],
       ['gossip', options.faults],

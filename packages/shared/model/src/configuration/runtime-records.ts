@@ -14,6 +14,7 @@ import {
   type RecordPlace,
   recordMarks,
 } from './record-marks.ts';
+import { isTimerRecord } from './timer-records.ts';
 
 /*
  * Runtime records are state that agents and the cluster store in cluster options and node attributes, because those are
@@ -27,9 +28,9 @@ type Pair = AttributeBlock['pairs'][number];
 /** The default `--id-prefix` of DRBD's crm-fence-peer.sh. */
 const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';
 
-/** Matches Holdfast's own records: the primary of a replicated database, and the running drill. */
+/** Matches Holdfast's own records: the primary of a replicated database, the last run of a timer, and the running drill. */
 export function isOwnRecord(name: string): boolean {
-  return isReplicationRecord(name) || name === RUNNING_DRILL;
+  return isReplicationRecord(name) || isTimerRecord(name) || name === RUNNING_DRILL;
 }
 
 /** Matches records of the resource-agents project: the primary of mysql, mariadb and redis, and pgsql's data status. */
