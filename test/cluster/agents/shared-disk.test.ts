@@ -14,7 +14,7 @@ const skipped = isMissing(
   'two resources on one disk',
 );
 
-describe.skipIf(skipped)('two resources that name one disk differently', () => {
+describe.skipIf(skipped)('a disk that several nodes can mount', () => {
   const cluster = new NamespaceCluster();
   let directory = '';
 
@@ -53,7 +53,7 @@ location a-spare a 50: m2`);
     if (task.result?.state === 'fail') console.error(cluster.logs(60));
   });
 
-  test('the second waits while another node has the disk, and both share it on one node', async () => {
+  test('a resource waits while another node has it under another name, and shares it on one node', async () => {
     await mounted('m1 /run/disk-a');
     await holdfast('resource start b --wait 0');
     await pause(5000);
@@ -61,5 +61,25 @@ location a-spare a 50: m2`);
     await cluster.powerOff(cluster.machine('m1'));
     await mounted('m2 /run/disk-a, m2 /run/disk-b');
     expect((await cluster.machine('m3').client.status()).failures).toEqual([]);
+  });
+
+  test('a clone of unknown type fails to start, until each node is said to have its own disk', async () => {
+    await holdfast('resource stop a b');
+    for (const name of ['m2', 'm3']) await cluster.machine(name).exec('mkfs.ext4', '-q', '/run/own', '16M');
+    const failures = async () => (await cluster.machine('m3').client.status()).failures;
+    await holdfast(
+      'configure primitive own ocf:holdfast:filesystem params device=/run/own directory=/run/disk-own fstype=auto meta target-role=Stopped',
+    );
+    await holdfast('configure clone owns own');
+    await holdfast('resource start owns --wait 0');
+    await until('the refusal', 30_000, async () =>
+      /would destroy the ext4/.test(JSON.stringify(await failures())),
+    );
+    expect(await mounts()).toBe('');
+    await holdfast('resource meta owns set node-local true');
+    await holdfast('resource cleanup');
+    await until('both mounts', 30_000, async () =>
+      (await mounts()).includes('m2 /run/disk-own, m3 /run/disk-own'),
+    );
   });
 });

@@ -7,6 +7,7 @@ import {
   ownershipSubject,
   skippedEntriesMeta,
 } from '@holdfast/model';
+import { declaredMeta } from './declared-meta.ts';
 
 /** Adds the meta attributes that the executor and the address agents read. The policy engine passes on none of them. */
 export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): GraphAction {
@@ -28,9 +29,8 @@ export function currentMeta(
   resource: NonNullable<GraphAction['resource']>,
   { configuration, timing, featureLevel }: ReplicatedState,
 ): Record<string, string> | undefined {
-  // The executor keeps the records of timers and checks the settings of DRBD only once all nodes do.
-  if (resource.type?.endsWith('.timer') || resource.provider === 'linbit')
-    return { CRM_meta_feature_level: String(featureLevel) };
+  const declared = declaredMeta(resource, { configuration, featureLevel });
+  if (declared) return declared;
   if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
   return isOwnDatabaseAgent(resource) ? { CRM_meta_tolerance: String(timing.toleranceMs) } : undefined;
 }
