@@ -46,6 +46,8 @@ printf '%s\\n' "$input" | '${ROOT}/resource-agents/dist/fence/fence_dev' "$@"
 
 /** Longer than a node keeps a request while there is no leader. */
 const LONG_ELECTION_MS = 6000;
+/** How long the handler's first query waits for a leader. */
+const LOCAL_QUERY_MS = 30_000;
 
 describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes", () => {
   let directory = '';
@@ -166,6 +168,18 @@ describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes"
     expect(await hasConstraint()).toBe(false);
     await clientOf(primary()).confirmFenced({ node: 'n2', operator: 'test', reason: 'it was killed' });
     await expectExit(handler, 7);
+    expect(await hasConstraint()).toBe(true);
+  });
+
+  // The other side of a partition may have removed the constraint, and may then promote the peer.
+  test("does not trust a constraint in the node's own copy while there is no leader", async () => {
+    await resynchronize();
+    await expectExit(call('fence'), 4);
+    await loseSecondary('false');
+    const handler = call('fence', '--timeout', '31536000', '--dc-timeout', '31536000');
+    expect(await Promise.race([handler, pause(LOCAL_QUERY_MS + LONG_ELECTION_MS)])).toBeUndefined();
+    await clientOf(primary()).confirmFenced({ node: 'n2', operator: 'test', reason: 'it was killed' });
+    await expectExit(handler, 4);
     expect(await hasConstraint()).toBe(true);
   });
 });

@@ -15,6 +15,7 @@ import { LeaderWait, timeoutMsOf } from '../leader-wait.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { cibDocument, elementOf, findElement, getsOwnCopy, localCibDocument } from './cib-document.ts';
 import { editCib, parseXmlInput } from './cib-edit.ts';
+import { drbdHandlerDocument } from './drbd-handler-document.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
 import { withShownNodeIds } from './shown-cib.ts';
 
@@ -115,10 +116,12 @@ async function query(call: CommandCall, cluster: Cluster, given: GivenOptions): 
       // Only a leader can say that something does not exist. The copy has no ticket states, for example.
       if (!(error instanceof CommandFailure && error.code === EXIT.noSuchObject)) throw error;
     }
-  return answer(await queriedDocument(cluster, given));
+  return answer(await queriedDocument(call, cluster, given));
 }
 
-function queriedDocument(cluster: Cluster, given: GivenOptions): Promise<XmlElement> {
+function queriedDocument(call: CommandCall, cluster: Cluster, given: GivenOptions): Promise<XmlElement> {
+  if (given.has('local') && call.environment.DRBD_RESOURCE && !cluster.fileHeader?.())
+    return drbdHandlerDocument(cluster, timeoutMsOf(given));
   if (given.has('local')) return localCibDocument(cluster);
   // Agents query the CIB in their monitors, which a wait of 30 s would time out, so a query waits only on request.
   return cibDocument(cluster, given.has('timeout') ? new LeaderWait(cluster, timeoutMsOf(given)) : undefined);
