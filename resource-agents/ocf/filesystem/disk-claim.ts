@@ -3,7 +3,8 @@ import { resourceIdOf } from '@holdfast/model';
 
 /**
  * A claim belongs to one resource and ends with its stop, but several resources may mount a filesystem on one node. So
- * a filesystem has this many claims. Each resource takes one, and then looks for another node among the holders of the rest.
+ * a filesystem has this many claims. Each resource takes one, and then looks for another node among the holders of the
+ * rest.
  */
 const CLAIMS_PER_DISK = 8;
 /** Exit codes of `attrd_updater --claim --query`. Pacemaker's program rejects the option. */
@@ -15,8 +16,8 @@ interface Holder {
 }
 
 /**
- * Waits until no other resource has a filesystem mounted on another node, and keeps such resources waiting until this one
- * has stopped. The UUID identifies the filesystem under every name of its device. @throws AgentError at the timeout
+ * Waits until no other resource has a filesystem mounted on another node, and keeps such resources waiting until this
+ * one has stopped. The UUID identifies the filesystem under every name of its device. @throws AgentError at the timeout
  */
 export async function claimDisk(context: AgentContext, uuid: string): Promise<void> {
   const names = Array.from({ length: CLAIMS_PER_DISK }, (_, at) => `filesystem-${uuid}-${at}`);
@@ -63,8 +64,8 @@ async function query(context: AgentContext, name: string): Promise<{ code: numbe
 }
 
 /**
- * The cluster itself keeps one resource from running twice, so its own claim elsewhere is a leftover. So is the claim of a
- * node that has been fenced from the storage, which keeps its claims.
+ * The cluster itself keeps one resource from running twice, so its own claim elsewhere is a leftover. So is the claim
+ * of a node that has been fenced from the storage, which keeps its claims.
  */
 async function isRival(context: AgentContext, holder: Holder | undefined): Promise<boolean> {
   if (!holder || holder.node === context.nodeName || holder.resource === resourceIdOf(context.instance))

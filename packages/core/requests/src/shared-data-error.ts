@@ -14,7 +14,9 @@ import type { NodeContext } from '@holdfast/node';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import { decodedOperations, mentionsAny } from './staged-requests.ts';
 
-/** Refuses a change that gives a data directory or a disk a second writer. What an earlier version has stored may stay. */
+/**
+ * Refuses a change that gives a data directory or a disk a second writer. What an earlier version has stored may stay.
+ */
 export function sharedDataError(
   { replica }: NodeContext,
   request: ApiRequest | ReadIndexRequest,

@@ -1,5 +1,5 @@
 import { removeDropIn, writeUnitFile } from './drop-in.ts';
-import type { UnitOperation } from './unit-operations.ts';
+import type { UnitOperation } from './unit-operation.ts';
 import { stopTimeoutMsOf, type UnitProperties } from './unit-properties.ts';
 
 const DROP_IN = '50-holdfast-stop.conf';
@@ -7,9 +7,9 @@ const DROP_IN = '50-holdfast-stop.conf';
 export const KILL_RESERVE_MS = 10_000;
 
 /**
- * Gives the services of one stop the whole timeout of that operation, and notes which of them did not exit by themselves.
- * systemd would kill a service after its `DefaultTimeoutStopSec=`, which nobody has chosen for it. A limit in the unit
- * has been chosen, and stays.
+ * Gives the services of one stop the whole timeout of that operation, and notes which of them did not exit by
+ * themselves. systemd would kill a service after its `DefaultTimeoutStopSec=`, which nobody has chosen for it. A limit
+ * in the unit has been chosen, and stays.
  */
 export class StopLimit {
   readonly #operation: UnitOperation;

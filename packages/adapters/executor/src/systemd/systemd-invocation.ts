@@ -5,7 +5,8 @@ import { UNIT_DIRECTORY } from './drop-in.ts';
 import { Interruption, SystemctlSession } from './systemctl-session.ts';
 import { explainFailure, explainTimeout } from './unit-failure.ts';
 import { unitName } from './unit-name.ts';
-import { UNIT_OPERATIONS, type UnitOperation, type UnitOutcome } from './unit-operations.ts';
+import type { UnitOperation } from './unit-operation.ts';
+import { UNIT_OPERATIONS, type UnitOutcome } from './unit-operations.ts';
 
 /** Builds the procedure for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { quoteForShell, TIMER_RECORDS_SET, timerRecordName } from '@holdfast/model';
 import { Interruption } from './systemctl-session.ts';
-import type { UnitOperation } from './unit-operations.ts';
+import type { UnitOperation } from './unit-operation.ts';
 
 /** systemd keeps the last run of a timer with `Persistent=true` as the modification time of a file here. */
 const STAMPS = '/var/lib/systemd/timers';

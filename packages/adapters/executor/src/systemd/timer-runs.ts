@@ -2,17 +2,18 @@
  * Carries the runs of a calendar timer from node to node, by giving systemd on the new node the time of the last run.
  *
  * With `Persistent=true`, the job requires a unit that first records the run in the cluster. After a crash, the record
- * therefore says whether the run has begun. A node that is cut off cannot record, so it leaves the run to its successor.
+ * therefore says whether the run has begun. A node that is cut off cannot record, so it leaves the run to its
+ * successor.
  *
- * Any other timer owes only what a planned move delays. A drop-in makes systemd keep its time too, the stop records that
- * time, and the next start uses the record up.
+ * Any other timer owes only what a planned move delays. A drop-in makes systemd keep its time too, the stop records
+ * that time, and the next start uses the record up.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { TIMER_RECORDS_LEVEL, timerRecordName } from '@holdfast/model';
 import { hasDropIn, removeDropIn, writeUnitFile } from './drop-in.ts';
 import { TimerRecord } from './timer-record.ts';
-import type { UnitOperation } from './unit-operations.ts';
+import type { UnitOperation } from './unit-operation.ts';
 import { isDown, type UnitProperties } from './unit-properties.ts';
 import type { UnitTree } from './unit-verdict.ts';
 
@@ -68,8 +69,8 @@ export async function cancelUnrecordedRun(operation: UnitOperation): Promise<voi
 }
 
 /**
- * Leaves the runs of a stopped timer to the next node, and removes what `takeOverRuns` has installed. Returns whether systemd
- * needs a reload to forget that.
+ * Leaves the runs of a stopped timer to the next node, and removes what `takeOverRuns` has installed. Returns whether
+ * systemd needs a reload to forget that.
  */
 export async function handOverRuns(operation: UnitOperation, { unit, parts }: UnitTree): Promise<boolean> {
   const { run, name, unitDirectory, session } = operation;

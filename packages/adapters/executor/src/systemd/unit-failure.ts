@@ -3,7 +3,8 @@ import { dirname, join } from 'node:path';
 import { errorLineIn } from '@holdfast/model';
 import type { Query } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
-import type { UnitOperation, UnitOutcome } from './unit-operations.ts';
+import type { UnitOperation } from './unit-operation.ts';
+import type { UnitOutcome } from './unit-operations.ts';
 import { parseUnits, showArguments, type UnitProperties } from './unit-properties.ts';
 
 const JOURNAL_LINES = 10;

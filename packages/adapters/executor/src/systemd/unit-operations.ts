@@ -1,14 +1,12 @@
 import { OCF } from '@holdfast/model';
-import type { AgentRun } from '@holdfast/ports';
-import type { ProcedureContext } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { processesOf } from './control-group.ts';
 import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
 import { KILL_RESERVE_MS, StopLimit } from './stop-limit.ts';
-import type { SystemctlSession } from './systemctl-session.ts';
 import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
+import type { UnitOperation } from './unit-operation.ts';
 import {
   hasJob,
   isDown,
@@ -28,15 +26,6 @@ import {
   watchedProcessOf,
 } from './unit-verdict.ts';
 import { isTimer, isWrapper, workingParts } from './wrapper-unit.ts';
-
-export interface UnitOperation {
-  readonly run: AgentRun;
-  readonly name: string;
-  readonly unitDirectory: string;
-  readonly commandDirectory: string | undefined;
-  readonly session: SystemctlSession;
-  readonly context: ProcedureContext;
-}
 
 /** The result of an operation, with what is needed to explain a failure. */
 export interface UnitOutcome extends Partial<UnitVerdict> {

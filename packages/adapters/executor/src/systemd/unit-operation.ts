@@ -1,0 +1,13 @@
+import type { AgentRun } from '@holdfast/ports';
+import type { ProcedureContext } from '../agents/invocation.ts';
+import type { SystemctlSession } from './systemctl-session.ts';
+
+/** One operation on a unit, with what it needs from the host. */
+export interface UnitOperation {
+  readonly run: AgentRun;
+  readonly name: string;
+  readonly unitDirectory: string;
+  readonly commandDirectory: string | undefined;
+  readonly session: SystemctlSession;
+  readonly context: ProcedureContext;
+}
