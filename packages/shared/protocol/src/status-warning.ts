@@ -57,6 +57,7 @@ export const WARNING_LEVELS = {
   DRBD_RESYNCING: 'warning',
   DRBD_DISK_DEGRADED: 'warning',
   DRBD_STATE_UNKNOWN: 'warning',
+  DRBD_UNFENCED: 'warning',
   TICKET_LAPSED: 'warning',
   BOOTH_SILENT: 'warning',
   CERTIFICATE_EXPIRING: 'warning',

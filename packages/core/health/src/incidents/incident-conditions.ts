@@ -63,6 +63,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   DRBD_DISCONNECTED: 'warning',
   DRBD_DISK_DEGRADED: 'warning',
   DRBD_STATE_UNKNOWN: 'warning',
+  DRBD_UNFENCED: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',
   TRACKED_CHECK_FAILING: 'warning',
   ADDRESS_SET_INCOMPLETE: 'warning',

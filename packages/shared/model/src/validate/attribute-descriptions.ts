@@ -79,11 +79,20 @@ attribute.`,
   'node-local': {
     values: 'boolean',
     byDefault: '`false`',
-    meaning: `Declares that no other node uses the device of a filesystem resource, although it has the same name or UUID there. Without
-it, the cluster refuses to clone a filesystem such as ext4 for writing, or to mount it by two resources on different nodes. **On a shared disk,
-this attribute lets the cluster destroy the filesystem.** Pacemaker has no such attribute.`,
-    example: `primitive scratch ocf:holdfast:filesystem params device=/dev/nvme1n1 directory=/srv/scratch fstype=xfs \\
-  meta node-local=true op monitor interval=20s\nclone scratches scratch`,
+    meaning: `Declares that no other node uses the device of a filesystem resource, although it has the same name or
+UUID there. Without it, the cluster refuses to clone a filesystem such as ext4 for writing, or to mount it by two
+resources on different nodes. **On a shared disk, this attribute lets the cluster destroy the filesystem.** A clone of
+\`ocf:heartbeat:Filesystem\` needs the parameter \`force_clones\` instead. Pacemaker has no such attribute.`,
+    example: `primitive scratch Filesystem params device=/dev/nvme1n1 directory=/srv/scratch fstype=xfs \\
+  meta node-local=true op monitor interval=20s`,
+  },
+  'unfenced-promotion': {
+    values: 'boolean',
+    byDefault: '`false`',
+    meaning: `Lets the cluster promote a resource of \`ocf:linbit:drbd\` whose settings have [neither fencing nor quorum](../drbd.md#required-settings).
+**A failover can then promote a disk that has missed writes.** Pacemaker has no such attribute, and always promotes.`,
+    example: `primitive mirror ocf:linbit:drbd params drbd_resource=r0 op monitor interval=20s
+clone mirrors mirror meta promotable=true notify=true unfenced-promotion=true`,
   },
   priority: {
     byDefault: '`0`',

@@ -57,6 +57,8 @@ const COMMON_META: Readonly<Record<string, ValueType>> = {
   'same-files': 'text',
   /** Holdfast extension, a boolean. Its type is `text`, because older nodes accept any value. */
   'node-local': 'text',
+  /** Holdfast extension, a boolean. Its type is `text` for the same reason. */
+  'unfenced-promotion': 'text',
   /** A boolean for groups. Its type is frozen as `text`, because older nodes accept any value. */
   collocated: 'text',
 };
