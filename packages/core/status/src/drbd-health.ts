@@ -1,5 +1,6 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
 import {
+  DRBD_FENCING_ADVICE,
   type DrbdFlag,
   type DrbdState,
   drbdResources,
@@ -80,6 +81,11 @@ const MESSAGES: Readonly<Record<Condition, (nodes: string, name: string) => Mess
     'DRBD_DISK_DEGRADED',
     `may have outdated data on ${nodes} until it connects to an up-to-date peer.`,
   ],
+  unfenced: (nodes) => [
+    'DRBD_UNFENCED',
+    `has no fencing on ${nodes}, so old data could be promoted. The cluster therefore refuses its next promotion there.`,
+    `In DRBD's configuration, ${DRBD_FENCING_ADVICE}.`,
+  ],
   unknown: (nodes) => [
     'DRBD_STATE_UNKNOWN',
     `is in an unknown state on ${nodes}.`,
@@ -98,11 +104,13 @@ const FAULTS = [
   'diskless',
   'inconsistent',
   'outdated',
+  'unfenced',
   'unknown',
 ] as const;
 /** An instance that is starting or stopping is disconnected for a moment without any fault. */
 const RUNNING: ReadonlySet<string> = new Set(['Started', 'Unpromoted', 'Promoting', 'Promoted', 'Demoting']);
 const NO_SUCCESSOR = 'no DRBD secondary is connected and up to date';
+const NO_FENCING = 'DRBD has no fencing on the secondary';
 
 /** Derives warnings and failover risks from the DRBD states that the nodes have published. */
 export function drbdHealth(
@@ -128,10 +136,11 @@ export function drbdHealth(
       if (affected.length > 0) warnings.push(drbdWarning(fault, id, name, affected));
     }
     for (const { node, role } of running) {
-      if (role !== 'Promoted' || drbdSuccessors(node, nodes, (each) => states.get(each)).length > 0) continue;
+      const successors = drbdSuccessors(node, nodes, (each) => states.get(each));
+      if (role !== 'Promoted' || successors.some((each) => !hasFault(states.get(each), 'unfenced'))) continue;
       losses.set(node, [
         ...(losses.get(node) ?? []),
-        { resource: id, unpromoted: true, reason: NO_SUCCESSOR },
+        { resource: id, unpromoted: true, reason: successors.length > 0 ? NO_FENCING : NO_SUCCESSOR },
       ]);
     }
   }

@@ -45,6 +45,8 @@ test.each<[string, string | null, string[], string[]]>([
   ['resyncing', 'resyncing,peer-current', ['DRBD_RESYNCING n1 n2'], ['n1']],
   ['disconnected', 'standalone', ['DRBD_STANDALONE n2', 'DRBD_DISCONNECTED n1'], ['n1']],
   ['none', 'diskless,peer-current', ['DRBD_DISK_DEGRADED n2'], ['n1']],
+  ['peer-current,unfenced', 'current,peer-current', ['DRBD_UNFENCED n1'], []],
+  ['peer-current', 'current,peer-current,unfenced', ['DRBD_UNFENCED n2'], ['n1']],
   ['peer-current', null, ['DRBD_STATE_UNKNOWN n2'], ['n1']],
 ])(
   'warnings and forecast for a primary that is %s and a secondary that is %s',

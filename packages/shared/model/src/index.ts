@@ -93,6 +93,7 @@ export {
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';
 export * from './detection-timing.ts';
+export * from './drbd/drbd-fencing.ts';
 export * from './drbd/drbd-output.ts';
 export * from './drbd/drbd-resources.ts';
 export * from './drbd/drbd-state.ts';

@@ -3,6 +3,7 @@ import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import { systemdInvocation } from '../systemd/systemd-invocation.ts';
 import type { AgentLocator } from './agent-locator.ts';
+import { drbdPromotion } from './drbd-promotion.ts';
 import type { Invocation, InvocationHost, NoInvocation } from './invocation.ts';
 
 /** Builds the command line for an agent run without executing it. */
@@ -33,7 +34,9 @@ function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
       reason: `agent ocf:${provider}:${run.type} is not installed or not executable`,
     };
   }
-  return { file, args: [run.operation], env: ocfEnvironment({ ...run, provider }), exitCode: (code) => code };
+  const env = ocfEnvironment({ ...run, provider });
+  const procedure = drbdPromotion(run);
+  return { file, args: [run.operation], env, exitCode: (code) => code, ...(procedure && { procedure }) };
 }
 
 /** Maps LSB `status` exit codes to OCF codes. Other LSB actions already use the OCF numbers. */

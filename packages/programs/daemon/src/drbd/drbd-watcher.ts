@@ -2,11 +2,16 @@ import { readFile } from 'node:fs/promises';
 import {
   type DrbdState,
   drbdResources,
+  drbdSettingsCommand,
   drbdStateAttribute,
   drbdStateFingerprint,
   drbdStateToText,
+  isDrbdFenced,
   isDrbdState,
+  isTrue,
   readDrbdEvents,
+  resourceValues,
+  UNFENCED_PROMOTION,
 } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner } from '@holdfast/ports';
@@ -17,13 +22,10 @@ const POLL_MS = 1000;
 const POLLS_WITHOUT_FINGERPRINT = 2;
 /** Polls between two runs while /proc/drbd is unchanged. A run may have seen a state that no poll saw. */
 const POLLS_WITH_FINGERPRINT = 30;
-const DRBDSETUP = {
-  file: 'drbdsetup',
-  args: ['events2', '--now', 'all'],
-  environment: {},
-  timeoutMs: 10_000,
-  maxOutputBytes: 4 * 1024 * 1024,
-};
+/** Polls between two readings of a resource's settings. */
+const POLLS_PER_SETTINGS = 30;
+const DRBDSETUP = { file: 'drbdsetup', args: ['events2', '--now', 'all'] };
+const LIMITS = { environment: {}, timeoutMs: 10_000, maxOutputBytes: 4 * 1024 * 1024 };
 
 export interface DrbdWatcherOptions {
   readonly seen: Pick<Cluster, 'self' | 'configuration' | 'attributesOf' | 'request'>;
@@ -44,6 +46,9 @@ export class DrbdWatcher {
   #states: ReadonlyMap<string, DrbdState> | undefined;
   #fingerprint: string | undefined;
   #pollsUntilRun = 0;
+  #polls = 0;
+  /** By primitive: whether its settings lack fencing, and the poll that has read them. */
+  readonly #settings = new Map<string, { readonly isUnfenced: boolean; readonly poll: number }>();
 
   constructor(options: DrbdWatcherOptions) {
     this.#options = options;
@@ -67,6 +72,7 @@ export class DrbdWatcher {
   async #poll(): Promise<void> {
     try {
       await this.#refresh();
+      await this.#refreshSettings();
     } catch (error) {
       // The devices must show as unknown, not in their last state.
       this.#states = undefined;
@@ -92,24 +98,56 @@ export class DrbdWatcher {
     const fingerprint = drbdStateFingerprint(procDrbd);
     this.#pollsUntilRun -= 1;
     if (fingerprint === this.#fingerprint && this.#pollsUntilRun > 0) return;
+    this.#states = readDrbdEvents(await this.#outputOf(DRBDSETUP));
+    this.#fingerprint = fingerprint;
+    const showsChanges = fingerprint !== undefined && this.#states !== undefined;
+    this.#pollsUntilRun = showsChanges ? POLLS_WITH_FINGERPRINT : POLLS_WITHOUT_FINGERPRINT;
+  }
+
+  /** Reads the settings of at most one resource, so that many resources do not delay the news of a suspension. */
+  async #refreshSettings(): Promise<void> {
+    const poll = ++this.#polls;
+    const pollOf = (primitive: string) => this.#settings.get(primitive)?.poll ?? -POLLS_PER_SETTINGS;
+    const [primitive, name] =
+      [...this.#resources()]
+        .filter(([, each]) => this.#states?.has(each))
+        .sort(([a], [b]) => pollOf(a) - pollOf(b))[0] ?? [];
+    if (primitive === undefined || name === undefined || poll - pollOf(primitive) < POLLS_PER_SETTINGS)
+      return;
+    const file = resourceValues(this.#options.seen.configuration().configuration, 'params')(
+      primitive,
+      'drbdconf',
+    );
+    const isFenced = isDrbdFenced(await this.#outputOf(drbdSettingsCommand(name, file)));
+    // No answer does not end a warning.
+    const isUnfenced =
+      isFenced === undefined ? this.#settings.get(primitive)?.isUnfenced === true : !isFenced;
+    this.#settings.set(primitive, { isUnfenced, poll });
+  }
+
+  async #outputOf(command: { readonly file: string; readonly args: readonly string[] }): Promise<string> {
     let output = '';
     const onOutput = (stdout: string): void => {
       output = stdout;
     };
-    await this.#options.runner.run({ ...DRBDSETUP, onOutput });
-    this.#states = readDrbdEvents(output);
-    this.#fingerprint = fingerprint;
-    const showsChanges = fingerprint !== undefined && this.#states !== undefined;
-    this.#pollsUntilRun = showsChanges ? POLLS_WITH_FINGERPRINT : POLLS_WITHOUT_FINGERPRINT;
+    await this.#options.runner.run({ ...command, ...LIMITS, onOutput });
+    return output;
   }
 
   /** Compares with the node's actual attributes, which outlive a daemon and are cleared after fencing. */
   async #publish(): Promise<void> {
     const { seen } = this.#options;
     const wanted = new Map<string, string>();
+    const metaOf = resourceValues(seen.configuration().configuration, 'meta');
     for (const [primitive, name] of this.#resources()) {
       const state = this.#states?.get(name);
-      if (state) wanted.set(drbdStateAttribute(primitive), drbdStateToText(state));
+      const isRefused =
+        this.#settings.get(primitive)?.isUnfenced && !isTrue(metaOf(primitive, UNFENCED_PROMOTION));
+      if (state)
+        wanted.set(
+          drbdStateAttribute(primitive),
+          drbdStateToText(isRefused ? [...state, 'unfenced'] : state),
+        );
     }
     const present = seen.attributesOf(seen.self);
     for (const name of new Set([...Object.keys(present).filter(isDrbdState), ...wanted.keys()])) {

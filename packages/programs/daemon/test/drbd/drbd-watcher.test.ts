@@ -23,6 +23,7 @@ function watch(configuration: string, version = '8.4.11') {
     isSuspended: false,
     isBroken: false,
     runs: 0,
+    fencing: 'resource-and-stonith',
   };
   const procDrbd = () =>
     `version: ${version}\n 0: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown   ${host.isSuspended ? 's' : 'r'}-----\n`;
@@ -42,7 +43,13 @@ function watch(configuration: string, version = '8.4.11') {
       },
     },
     runner: {
-      run: async ({ onOutput }) => {
+      run: async ({ file, onOutput }) => {
+        if (file !== 'drbdsetup') {
+          onOutput?.(
+            `drbdsetup new-resource r0\ndrbdsetup new-peer r0 1 --fencing=${host.fencing}\n/bin/sh -c handler\n`,
+          );
+          return undefined;
+        }
         host.runs += 1;
         onOutput?.(host.isBroken ? '' : events());
         return host.isBroken ? 'exit code 20' : undefined;
@@ -94,4 +101,17 @@ test('the attribute is restored if it is cleared, and removed with its resource'
   host.configuration = readConfiguration(OTHER);
   await vi.advanceTimersByTimeAsync(1000);
   expect([host.attributes.size, vi.getTimerCount()]).toEqual([0, 0]);
+});
+
+test('settings without fencing are published until they are corrected, unless the resource allows them', async () => {
+  const [host, allowed] = [watch(DRBD), watch(`${DRBD} meta unfenced-promotion=true`)];
+  for (const each of [host, allowed]) each.fencing = 'dont-care';
+  await vi.advanceTimersByTimeAsync(1500);
+  expect([host, allowed].map(({ attributes }) => attributes.get(ATTRIBUTE))).toEqual([
+    'standalone,unfenced',
+    'standalone',
+  ]);
+  host.fencing = 'resource-and-stonith';
+  await vi.advanceTimersByTimeAsync(31_000);
+  expect(host.attributes.get(ATTRIBUTE)).toBe('standalone');
 });

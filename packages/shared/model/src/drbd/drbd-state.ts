@@ -19,6 +19,8 @@ const FLAGS = [
   'current',
   /** A connected peer has up-to-date data. */
   'peer-current',
+  /** The node's settings of DRBD have no fencing, so the cluster does not promote there. */
+  'unfenced',
 ] as const;
 
 /** A fact about a DRBD resource on one node. */
