@@ -64,7 +64,9 @@ describe.skipIf(reason)('the promotion of a DRBD resource', () => {
     await editConfiguration(client, (draft) => draft.update(parseStatements(text)));
     return until('the promotion or its failure', 30_000, async () => {
       if (existsSync(join(directory, `${id}.promoted`))) return 'promoted';
-      return (await client.status()).failures.find((each) => each.resource.startsWith(id))?.exitReason;
+      return (
+        (await client.status()).failures.find((each) => each.resource.startsWith(id))?.exitReason ?? undefined
+      );
     });
   }
 
