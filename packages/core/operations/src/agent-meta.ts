@@ -7,6 +7,7 @@ import {
   ownershipSubject,
   skippedEntriesMeta,
 } from '@holdfast/model';
+import { declaredMeta } from './declared-meta.ts';
 
 /** Adds the meta attributes that the executor and the address agents read. The policy engine passes on none of them. */
 export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): GraphAction {
@@ -28,6 +29,8 @@ export function currentMeta(
   resource: NonNullable<GraphAction['resource']>,
   { configuration, timing, featureLevel }: ReplicatedState,
 ): Record<string, string> | undefined {
+  const declared = declaredMeta(resource, { configuration, featureLevel });
+  if (declared) return declared;
   if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
   if (!isOwnDatabaseAgent(resource)) return undefined;
   return { CRM_meta_tolerance: String(timing.toleranceMs), CRM_meta_feature_level: String(featureLevel) };

@@ -59,6 +59,7 @@ export {
   operationsThatFence,
 } from './configuration/guarantee.ts';
 export * from './configuration/maintenance-timers.ts';
+export * from './configuration/mount-sharing.ts';
 export { FAILOVER_ALTERNATIVES, REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
 export {
@@ -84,6 +85,7 @@ export {
   skippedEntriesText,
 } from './configuration/skipped-entries.ts';
 export { isStorage } from './configuration/stateful-agents.ts';
+export * from './configuration/timer-records.ts';
 export {
   type BlockById,
   plainValue,
@@ -91,6 +93,7 @@ export {
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';
 export * from './detection-timing.ts';
+export * from './drbd/drbd-fencing.ts';
 export * from './drbd/drbd-output.ts';
 export * from './drbd/drbd-resources.ts';
 export * from './drbd/drbd-state.ts';
@@ -172,6 +175,7 @@ export {
   dataParameterOf,
   findSharedData,
 } from './validate/find-shared-data.ts';
+export { FILESYSTEM_AGENT_TYPES, findSharedDisks, hasFilesystems } from './validate/find-shared-disks.ts';
 export type { Finding } from './validate/finding.ts';
 export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';
 export { agentsIn, namedAgents } from './validate/named-agents.ts';
@@ -192,6 +196,7 @@ export * from './values/expand-variables.ts';
 export * from './values/instance-id.ts';
 export * from './values/ip-address.ts';
 export * from './values/key-identifier.ts';
+export * from './values/masked-values.ts';
 export * from './values/member-name.ts';
 export * from './values/node-attribute.ts';
 export * from './values/objects-in.ts';
