@@ -67,7 +67,7 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   /** Returns the command that initializes the empty data directory, and a `script` to delete afterwards. */
   prepareInstallation(context: Context): Promise<{ program: string; args: string[]; script?: string }>;
   /** Returns the server options that replication depends on, given those of the configuration file. */
-  requiredOptions(fromFile: string): string[];
+  requiredOptions(context: Context, fromFile: string): string[];
   /** Returns the value of `event_scheduler` that the DBA wants, given that of the options. */
   eventScheduler(context: Context, configured: string | undefined): string;
   /** Removes stored settings that would override these command-line options. */
@@ -174,8 +174,8 @@ export interface Seeding {
   readonly programs: readonly (readonly string[])[];
   /** Returns the name of the versions with which a server can exchange copies. @default all */
   seriesOf?(version: string): string;
-  /** Returns why a server's data cannot be copied, if there is a reason. */
-  copyProblem?(sql: SqlClient): Promise<string | undefined>;
+  /** Returns why a server's data cannot be copied exactly, if there is a reason. */
+  copyProblem(context: Context, source: SqlClient): Promise<string | undefined>;
   /** Copies the data from the primary. Runs in the seeding process. @throws Error */
   copy(context: Context, address: string, recordFailure: (message: string) => void): Promise<void>;
   /** Returns true if `copy` has left something for `install`. */

@@ -4,7 +4,9 @@ import {
   type GraphAction,
   isOwnAddressAgent,
   isOwnDatabaseAgent,
+  isRedisAgent,
   ownershipSubject,
+  redisMeta,
   skippedEntriesMeta,
 } from '@holdfast/model';
 import { declaredMeta } from './declared-meta.ts';
@@ -24,7 +26,7 @@ export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): G
     : { ...action, attributes: { ...action.attributes, ...added } };
 }
 
-/** Returns the parts of the cluster's state that Holdfast's own agents need in every run, also without a leader. */
+/** Returns the parts of the cluster's state that Holdfast's own agents and checks need in every run, also without a leader. */
 export function currentMeta(
   resource: NonNullable<GraphAction['resource']>,
   { configuration, timing, featureLevel }: ReplicatedState,
@@ -32,6 +34,8 @@ export function currentMeta(
   const declared = declaredMeta(resource, { configuration, featureLevel });
   if (declared) return declared;
   if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
+  if (isRedisAgent(resource))
+    return redisMeta(configuration.configuration, ownershipSubject(resource.id).resource);
   if (!isOwnDatabaseAgent(resource)) return undefined;
   return { CRM_meta_tolerance: String(timing.toleranceMs), CRM_meta_feature_level: String(featureLevel) };
 }

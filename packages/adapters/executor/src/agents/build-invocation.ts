@@ -1,6 +1,7 @@
 import { ocfEnvironment } from '@holdfast/formats';
 import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
+import { withRedisGuard } from '../redis/redis-guard.ts';
 import { systemdInvocation } from '../systemd/systemd-invocation.ts';
 import type { AgentLocator } from './agent-locator.ts';
 import { drbdPromotion } from './drbd-promotion.ts';
@@ -35,8 +36,9 @@ function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
     };
   }
   const env = ocfEnvironment({ ...run, provider });
+  const invocation: Invocation = { file, args: [run.operation], env, exitCode: (code) => code };
   const procedure = drbdPromotion(run);
-  return { file, args: [run.operation], env, exitCode: (code) => code, ...(procedure && { procedure }) };
+  return procedure ? { ...invocation, procedure } : withRedisGuard(run, invocation);
 }
 
 /** Maps LSB `status` exit codes to OCF codes. Other LSB actions already use the OCF numbers. */
