@@ -106,6 +106,12 @@ export const CATALOGUE = {
     action: 'fix the cause (see holdfast resource why {id}), or use --force to create the constraint anyway',
     exitCode: EXIT.configuration,
   },
+  CONSENT_REQUIRED: {
+    what: '{problem}',
+    why: 'planned work needs consent for that, so it was not carried out',
+    action: 'consent with --accept {kinds} (in the crm shell: commit force), or {alternative}',
+    exitCode: EXIT.unsafe,
+  },
   DRAIN_FAILED: {
     what: 'the drain of {node} failed: {problem}',
     why: 'no node is drained until the failure is cleared',
