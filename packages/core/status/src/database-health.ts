@@ -36,7 +36,7 @@ export interface DatabaseHealth {
   readonly withoutPrimary: ReadonlySet<string>;
 }
 
-const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
+export const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
 
 /** Derives the state of the databases from their agents' replication records and reports (rule 23). */
 export function databaseHealth(
