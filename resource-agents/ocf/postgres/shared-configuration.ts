@@ -167,6 +167,10 @@ function rulesOf(context: Context): string[] {
 
 function passwordLines({ parameters }: Context): string[] {
   const fields = [parameters.replication_user, parameters.replication_password ?? ''];
+  if (fields.some((each) => /[\r\n]/.test(each)))
+    throw new AgentError(
+      'replication_user or replication_password has a line break, which .pgpass cannot hold',
+    );
   return [`*:*:*:${fields.map((each) => each.replace(/[:\\]/g, '\\$&')).join(':')}`];
 }
 
@@ -184,8 +188,9 @@ async function sectionsOf(
 
 /** Lets a node that has no data yet log in to the primary. @throws AgentError */
 export async function writePassword(context: Context, owner: { uid: number; gid: number }): Promise<void> {
+  const lines = passwordLines(context);
   const section = await passwordSection(context, owner);
-  if (!section.has(passwordLines(context))) section.write(passwordLines(context));
+  if (!section.has(lines)) section.write(lines);
 }
 
 async function passwordSection(

@@ -14,6 +14,7 @@ import { findGuaranteeErrors } from './find-guarantee-errors.ts';
 import { findHiddenCharacters } from './find-hidden-characters.ts';
 import { findIneffectiveSettings } from './find-ineffective-settings.ts';
 import { findLoops } from './find-loops.ts';
+import { findPasswordErrors } from './find-password-errors.ts';
 import { findProposalErrors } from './find-proposal-errors.ts';
 import { findRedisRisks } from './find-redis-risks.ts';
 import { findSharedAddresses } from './find-shared-addresses.ts';
@@ -58,6 +59,7 @@ export function validateConfiguration(
     ...findProposalErrors(entities),
     ...findGuaranteeErrors(configuration),
     ...findHiddenCharacters(entities),
+    ...findPasswordErrors(configuration),
     ...findIneffectiveSettings(configuration),
   ];
   return {
