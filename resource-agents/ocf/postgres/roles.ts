@@ -6,10 +6,12 @@ import type { ApplicationLogin } from '@holdfast/model';
 import { replaceFileSync } from '@holdfast/store/files';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import type { ClusterView } from './cluster-view.ts';
+import { baselineStatement, carryOverStatements, secondLogin } from './login-settings.ts';
 import type { Context } from './parameters.ts';
 import { REWIND_FUNCTIONS } from './remote-primary.ts';
 import { endpointArguments, localEndpoint, query, type ServerStatus } from './server-status.ts';
 import { isManaged } from './shared-configuration.ts';
+import { name, text } from './sql-quoting.ts';
 
 /** PostgreSQL's own number of SCRAM iterations. */
 const ITERATIONS = 4096;
@@ -83,7 +85,7 @@ export async function nextLogin(context: Context, password: string): Promise<App
   const [own] = await applications(context);
   if (!own?.login) return undefined;
   const { database } = own;
-  const login = own.login === database ? `${database}_2` : database;
+  const login = own.login === database ? secondLogin(database) : database;
   const sessions = await query(
     context,
     `select count(*) from pg_stat_activity where usename = ${text(login)}`,
@@ -97,17 +99,26 @@ export async function nextLogin(context: Context, password: string): Promise<App
     throw new AgentError(`the role ${login} is in use for something else`);
   // Whatever the second login creates must belong to the owner.
   const create = `create role ${name(login)} login in role ${name(database)}; alter role ${name(login)} set role ${text(database)}`;
+  const carried = await carryOverStatements(context, { owner: database, current: own.login, next: login });
   await runScript(
     context,
-    `${unless(roleExists(login), create)}
-    alter role ${name(login)} password ${text(scramVerifier(password))};`,
+    `begin;
+    ${unless(roleExists(login), create)}
+    ${carried.join('\n')}
+    alter role ${name(login)} login password ${text(scramVerifier(password))};
+    commit;`,
   );
   return { database, login, port: localEndpoint(context).port, isNew: true };
 }
 
 /** Records that the operator has seen the password of a login. @throws AgentError */
-export function confirmLogin(context: Context, database: string, login: string): Promise<void> {
-  return runScript(context, `comment on role ${name(database)} is ${text(`${MARK}${login}`)};`);
+export async function confirmLogin(context: Context, database: string, login: string): Promise<void> {
+  const [own] = await applications(context);
+  const baseline = own?.login ? await baselineStatement(context, database) : '';
+  await runScript(
+    context,
+    `begin; ${baseline} comment on role ${name(database)} is ${text(`${MARK}${login}`)}; commit;`,
+  );
 }
 
 async function applications(context: Context): Promise<{ database: string; login: string }[]> {
@@ -156,12 +167,4 @@ function unless(rows: string, statement: string): string {
 
 function roleExists(role: string): string {
   return `select from pg_roles where rolname = ${text(role)}`;
-}
-
-function name(identifier: string): string {
-  return `"${identifier.replaceAll('"', '""')}"`;
-}
-
-function text(value: string): string {
-  return `E'${value.replace(/['\\]/g, '$&$&')}'`;
 }

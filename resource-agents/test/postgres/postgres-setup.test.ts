@@ -1,13 +1,15 @@
 // @module-tag system
 
-import { chmodSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentContext, parameter } from '@holdfast/agent-sdk';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { isUnused } from '../../ocf/postgres/packaged-cluster.ts';
 import { type Context, PARAMETERS } from '../../ocf/postgres/parameters.ts';
+import { confirmLogin, createApplication, nextLogin } from '../../ocf/postgres/roles.ts';
 import { initdb } from '../../ocf/postgres/setup.ts';
+import { writePassword } from '../../ocf/postgres/shared-configuration.ts';
 import { makeDatabase } from '../../shared/database/new-database.ts';
 import { runAsServerUser } from '../../shared/database/server-programs.ts';
 import { isRoot } from '../built-agents.ts';
@@ -51,6 +53,47 @@ describe.skipIf(!isRoot)('a new database', { timeout: 120_000 }, () => {
   test("has only files of the server's user, because pg_rewind must be able to overwrite them", () => {
     const { uid } = statSync(pgdata);
     expect(readdirSync(pgdata).filter((name) => statSync(join(pgdata, name)).uid !== uid)).toEqual([]);
+  });
+
+  test('a rotation keeps what belongs to the login, whichever of the two it was changed on', async () => {
+    const ask = async (login: string) => {
+      const statement = `select current_user, current_setting('timezone'), current_setting('search_path'),
+        current_setting('work_mem'), current_setting('shop.tenant', true), rolconnlimit, rolreplication
+        from pg_roles where rolname = session_user`;
+      const args = ['-h', pgdata, '-U', login, '-XAtc', statement, 'app'];
+      const { stdout, stderr } = await runAsServerUser(context, 'psql', args);
+      return `${stdout}${stderr}`.trim();
+    };
+    const rotate = async () => {
+      const { login = '' } = (await nextLogin(context, 'secret')) ?? {};
+      await confirmLogin(context, 'app', login);
+      return ask(login);
+    };
+    writeFileSync(join(pgdata, 'pg_hba.conf'), 'local all all trust\n');
+    await start();
+    await createApplication(context, 'app', 'secret');
+    await confirmLogin(context, 'app', 'app');
+    await sql(`alter role app set timezone = 'America/New_York'; alter role app set shop.tenant = 'o''neil';
+      alter role app in database app set search_path = "$user", "My, Shop"; alter role app replication connection limit 7`);
+    expect(await rotate()).toBe(`app|America/New_York|"$user", "My, Shop"|4MB|o'neil|7|t`);
+    await sql(`alter role app_2 set timezone = 'Asia/Tokyo'; alter role app_2 reset shop.tenant;
+      alter role app set work_mem = '9MB'; alter role app noreplication nologin connection limit 0`);
+    const changed = 'app|Asia/Tokyo|"$user", "My, Shop"|9MB||7|f';
+    // A command that is interrupted before it shows the password is repeated.
+    await nextLogin(context, 'unseen');
+    expect([await rotate(), await rotate(), await rotate()]).toEqual([changed, changed, changed]);
+  });
+
+  test.each(['\n', '\r'])('a password with %j is not written to .pgpass', async (character) => {
+    const parameters = { ...context.parameters, replication_password: `one${character}two` };
+    const own: Context = new AgentContext({
+      parameters,
+      operation: 'setup',
+      environment: {},
+      log: () => undefined,
+    });
+    // No user has this ID, so that no file of the host can be changed.
+    await expect(writePassword(own, { uid: 2 ** 31 - 2, gid: 0 })).rejects.toThrow('line break');
   });
 
   // Autovacuum does this a minute after the first start. The statistics take object IDs for their long values.
