@@ -115,6 +115,12 @@ export { catchUpProblem } from './replication/catch-up.ts';
 export * from './replication/checkpoint-request.ts';
 export * from './replication/data-position.ts';
 export * from './replication/inspectable-databases.ts';
+export {
+  dataLeftBehind,
+  disposableKinds,
+  type LocalData,
+} from './replication/local-data.ts';
+export * from './replication/planned-costs.ts';
 export * from './replication/promotion-choice.ts';
 export * from './replication/recorded-position.ts';
 export * from './replication/rehearsal.ts';

@@ -1,3 +1,4 @@
+import { dataLeftBehind } from './local-data.ts';
 import type { CopyReport, Obstacle } from './replica-report.ts';
 
 /** An obstacle, with the node on which it must be removed. */
@@ -14,6 +15,7 @@ export interface Rehearsal {
   toRebuild(node: string): NodeObstacle[];
 }
 
+const DAY_MS = 86_400_000;
 const MEGABYTE = 1_000_000;
 const CONSEQUENCES: Readonly<Record<Obstacle['prevents'], string>> = {
   commits: 'commits do not complete',
@@ -101,10 +103,28 @@ export function lastingObstacles(reports: readonly CopyReport[]): NodeObstacle[]
 /** Returns the problems of an instance that prevent no step for certain. */
 export function replicaWarnings(report: CopyReport, reports: readonly CopyReport[]): string[] {
   const { accessRules: own, neverPromoted, warnings = [] } = report;
-  const wanted = reports.find(({ role }) => role === 'primary')?.accessRules;
+  const primary = reports.find(({ role }) => role === 'primary');
+  const wanted = primary?.accessRules;
   const differs = own !== undefined && wanted !== undefined && own !== wanted && !neverPromoted;
   const access = 'its rules for client access differ from those of the primary: copy them before a failover';
-  return differs ? [...warnings, access] : [...warnings];
+  const isCandidate = report.role === 'replica' && report.upstream !== undefined && !neverPromoted;
+  const settings = dataLeftBehind(primary?.localData, report.localData)
+    .filter(({ kind }) => isCandidate && kind === 'settings')
+    .map(({ name }) => name);
+  const lacks = `it lacks the primary's settings from ALTER SYSTEM (${settings.join(', ')}): give every node the same`;
+  return [
+    ...warnings,
+    ...backupWarnings(report),
+    ...(differs ? [access] : []),
+    ...(settings.length > 0 ? [lacks] : []),
+  ];
+}
+
+function backupWarnings({ atMs, lastBackupAtMs, backupDueAtMs }: CopyReport): string[] {
+  if (backupDueAtMs === undefined || atMs < backupDueAtMs) return [];
+  if (lastBackupAtMs === undefined) return ['pgBackRest has no backup of this database: take one'];
+  const days = Math.floor((atMs - lastBackupAtMs) / DAY_MS);
+  return [`the last backup is ${days} days old: check the job that takes the backups`];
 }
 
 /** Describes an obstacle together with its consequence. */

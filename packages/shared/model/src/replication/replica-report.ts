@@ -1,5 +1,6 @@
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
 import { decodeKeyValues, encodeKeyValues } from './key-value-encoding.ts';
+import { type LocalData, localDataFromText, localDataToText } from './local-data.ts';
 import { type MemberView, memberViewFromText, memberViewToText } from './replica-set-view.ts';
 
 /**
@@ -91,12 +92,18 @@ export interface CopyReport {
   readonly accessRules?: string;
   /** What a demotion of this primary would end or leave behind, such as `3 client sessions`. */
   readonly switchoverCosts?: readonly string[];
+  /** What this instance has that replication does not carry. See `plannedCosts`. */
+  readonly localData?: readonly LocalData[];
   /** A checkpoint would shorten the primary's shutdown. See `checkpointRequestName`. */
   readonly wantsCheckpoint?: true;
-  /** A stop of the primary would first have to archive a backlog of its log. */
+  /** A stop of the primary would first have to archive a backlog of its log, or a demoted one is still doing so. */
   readonly archiving?: true;
+  /** The archive has the log before this position. The replicas keep the rest, to archive it after a promotion. */
+  readonly archivedTo?: bigint;
   /** When the newest backup ended, in epoch milliseconds. Only a primary reports it, and only for pgBackRest. */
   readonly lastBackupAtMs?: number;
+  /** When the next backup counts as missing, in epoch milliseconds. It is 0 if there has never been one. */
+  readonly backupDueAtMs?: number;
   /** The release series of the server, if data can be copied only within one. */
   readonly series?: string;
   /** Size of a copy of this instance's data. */
@@ -151,9 +158,12 @@ export function replicaReportToText(report: CopyReport): string {
     seenAs: report.seenAs,
     accessRules: report.accessRules,
     switchoverCosts: report.switchoverCosts?.map(oneLine).join('\n') || undefined,
+    localData: report.localData?.map(localDataToText).join('\n') || undefined,
     wantsCheckpoint: report.wantsCheckpoint && '1',
     archiving: report.archiving && '1',
+    archivedTo: report.archivedTo?.toString(),
     lastBackupAtMs: report.lastBackupAtMs?.toString(),
+    backupDueAtMs: report.backupDueAtMs?.toString(),
     series: report.series,
     dataBytes: report.dataBytes?.toString(),
     freeBytes: report.freeBytes?.toString(),
@@ -204,9 +214,14 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(fields.seenAs === undefined ? {} : { seenAs: fields.seenAs }),
     ...(fields.accessRules === undefined ? {} : { accessRules: fields.accessRules }),
     ...(fields.switchoverCosts ? { switchoverCosts: fields.switchoverCosts.split('\n') } : {}),
+    ...(fields.localData
+      ? { localData: fields.localData.split('\n').flatMap((each) => localDataFromText(each) ?? []) }
+      : {}),
     ...(fields.wantsCheckpoint === '1' ? { wantsCheckpoint: true } : {}),
     ...(fields.archiving === '1' ? { archiving: true } : {}),
+    ...(isCount(fields.archivedTo) ? { archivedTo: BigInt(fields.archivedTo) } : {}),
     ...(isCount(fields.lastBackupAtMs) ? { lastBackupAtMs: Number(fields.lastBackupAtMs) } : {}),
+    ...(isCount(fields.backupDueAtMs) ? { backupDueAtMs: Number(fields.backupDueAtMs) } : {}),
     ...(fields.series === undefined ? {} : { series: fields.series }),
     ...(isCount(fields.dataBytes) ? { dataBytes: Number(fields.dataBytes) } : {}),
     ...(isCount(fields.freeBytes) ? { freeBytes: Number(fields.freeBytes) } : {}),

@@ -97,6 +97,12 @@ test('the facts of a rehearsal survive the encoding of a report', () => {
     switchoverCosts: ['a session'],
     wantsCheckpoint: true,
     archiving: true,
+    archivedTo: 0n,
+    backupDueAtMs: 0,
+    localData: [
+      { kind: 'settings', name: 'work_mem', digest: 'ab' },
+      { kind: 'unlogged-tables', name: 'app.public."a:b"' },
+    ],
   } as const;
   for (const report of pair(facts))
     expect(replicaReportFromText(report.node, replicaReportToText(report))).toEqual(report);

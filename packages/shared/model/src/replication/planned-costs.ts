@@ -1,0 +1,114 @@
+import { resourceValues } from '../configuration/resolved-resources.ts';
+import { HoldfastError } from '../errors/holdfast-error.ts';
+import type { ClusterInformation } from '../status/cluster-information.ts';
+import { privateAttribute } from '../values/node-attribute.ts';
+import { inspectableDatabases } from './inspectable-databases.ts';
+import { dataLeftBehind, disposableKinds, LOCAL_DATA_KINDS } from './local-data.ts';
+import { type CopyReport, replicaReportFromText } from './replica-report.ts';
+import { replicationRecordName } from './replication-record.ts';
+import { blocksCommits } from './safe-to-lose.ts';
+
+/** What planned work can cost a database. An operator consents to each kind by its name. */
+export const COST_KINDS = [...LOCAL_DATA_KINDS, 'waiting-writes'] as const;
+export type CostKind = (typeof COST_KINDS)[number];
+
+export interface PlannedCost {
+  readonly database: string;
+  readonly kind: CostKind;
+  /** The tables, slots or settings concerned. */
+  readonly names: readonly string[];
+}
+
+/** A replicated database before a planned change. */
+export interface ReportedDatabase {
+  readonly id: string;
+  readonly parameter: (name: string) => string | undefined;
+  readonly reports: readonly CopyReport[];
+}
+
+/** What a planned change does to the instances of one database. */
+export interface PlannedChange {
+  /** The nodes that have no instance afterwards, or for a part of the time. */
+  readonly absent?: readonly string[];
+  /** Whether the primary loses its role. */
+  readonly demotes?: boolean;
+  /** The next primary. @default any of the replicas that remain */
+  readonly successor?: string | undefined;
+}
+
+/**
+ * Returns what a planned change would cost a database, apart from the data that its resource declares disposable. Every
+ * command that moves a primary or stops a replica asks this. A failover never does.
+ */
+export function plannedCosts(
+  { id: database, parameter, reports }: ReportedDatabase,
+  { absent = [], demotes = false, successor }: PlannedChange,
+  nowMs: number,
+): PlannedCost[] {
+  const primary = reports.find(({ role }) => role === 'primary');
+  const remaining = reports.filter(({ node }) => !absent.includes(node));
+  // A database that stops altogether has no writes that could wait, and its primary resumes with all its data.
+  if (!primary || remaining.length === 0) return [];
+  const successors = remaining.filter((each) =>
+    successor === undefined ? each !== primary && !each.neverPromoted : each.node === successor,
+  );
+  const lost = (successors.length > 0 ? successors : [undefined]).flatMap((each) =>
+    demotes ? dataLeftBehind(primary.localData, each?.localData) : [],
+  );
+  const disposable = disposableKinds(parameter('disposable'));
+  const costs = LOCAL_DATA_KINDS.flatMap((kind): PlannedCost[] => {
+    const names = new Set(lost.filter((each) => each.kind === kind).map(({ name }) => name));
+    return names.size === 0 || disposable.includes(kind) ? [] : [{ database, kind, names: [...names] }];
+  });
+  const waits = blocksCommits(parameter, reports, nowMs, absent) && !blocksCommits(parameter, reports, nowMs);
+  return waits ? [...costs, { database, kind: 'waiting-writes', names: [] }] : costs;
+}
+
+/** Returns the databases of the shipped agents, with the reports of the nodes that are online. */
+export function reportedDatabases({ configuration, status }: ClusterInformation): ReportedDatabase[] {
+  const online = status.nodes.filter(({ crmd }) => crmd === 'online');
+  return inspectableDatabases(configuration).map(({ id }) => {
+    const attribute = privateAttribute(replicationRecordName(id));
+    const reports = online.flatMap(({ name: node, transientAttributes }) => {
+      const pair = transientAttributes.flatMap(({ pairs }) => pairs).find(({ name }) => name === attribute);
+      return replicaReportFromText(node, pair?.value ?? '') ?? [];
+    });
+    return { id, parameter: (name) => resourceValues(configuration, 'params')(id, name), reports };
+  });
+}
+
+/** Describes a cost as a clause. */
+export function describeCost({ database, kind, names }: PlannedCost): string {
+  const list = names.join(', ');
+  switch (kind) {
+    case 'unlogged-tables':
+      return `${database} would lose the rows of its unlogged tables (${list})`;
+    case 'logical-slots':
+      return `${database} would lose its logical replication slots (${list})`;
+    case 'settings':
+      return `${database} would lose its settings from ALTER SYSTEM (${list})`;
+    case 'waiting-writes':
+      return `the writes to ${database} would wait, because too few replicas would remain for synchronous=strict`;
+  }
+}
+
+/** Returns the refusal of a change whose costs are not all accepted, or undefined if they are. */
+export function consentError(
+  costs: readonly PlannedCost[],
+  accepted: readonly CostKind[] = [],
+): HoldfastError | undefined {
+  const open = costs.filter(({ kind }) => !accepted.includes(kind));
+  if (open.length === 0) return undefined;
+  return new HoldfastError('CONSENT_REQUIRED', {
+    problem: open.map(describeCost).join('; '),
+    kinds: COST_KINDS.filter((each) => costs.some(({ kind }) => kind === each)).join(','),
+    alternative: open.map(alternativeTo).join('; '),
+  });
+}
+
+function alternativeTo({ database, kind }: PlannedCost): string {
+  const set = `holdfast resource param ${database} set`;
+  if (kind === 'waiting-writes') return `continue on one disk with: ${set} synchronous on`;
+  if (kind === 'settings') return 'give every node the same settings, as holdfast db settings does';
+  return `declare the data disposable with: ${set} disposable ${kind}`;
+}
