@@ -4,6 +4,11 @@ import type { Context } from './parameters.ts';
 
 /** Less than the limit of an examination, whose end would count as an obstacle. */
 const INFO_MS = 6000;
+const DAY_MS = 86_400_000;
+/** The number of backups from which their rhythm is taken. A week of daily ones includes a pause at the weekend. */
+const RECENT = 8;
+/** The status codes of `pgbackrest info` for a repository that it could read: ok, no stanza, no backup, no data. */
+const WITHOUT_BACKUP = [0, 1, 2, 3];
 
 interface Stanza {
   readonly db?: readonly { readonly id: number; readonly 'system-id': number }[];
@@ -11,7 +16,11 @@ interface Stanza {
     readonly database: { readonly id: number };
     readonly timestamp: { readonly stop: number };
   }[];
-  readonly status: { readonly message: string };
+  readonly status: {
+    readonly code: number;
+    readonly message: string;
+    readonly lock?: { readonly backup?: { readonly held: boolean } };
+  };
 }
 
 /** Asks pgBackRest for the newest backup of this database, if `archive_command` uses that program. */
@@ -33,7 +42,24 @@ export async function lastBackup(context: Context, command: string, system: stri
     return { notes: [`the last backup is unknown: ${lastLine(result) || 'pgbackrest did not answer'}`] };
   // JSON has rounded the identifier, and so does `Number`.
   const own = stanza.db?.filter((each) => each['system-id'] === Number(system)).map(({ id }) => id) ?? [];
-  const last = stanza.backup?.findLast(({ database }) => own.includes(database.id));
-  if (last) return { lastBackupAtMs: last.timestamp.stop * 1000 };
-  return { notes: [`pgBackRest has no backup of this database (${stanza.status.message.split('\n')[0]})`] };
+  const backups = stanza.backup?.filter(({ database }) => own.includes(database.id)) ?? [];
+  const timesMs = backups.map(({ timestamp }) => timestamp.stop * 1000);
+  const lastMs = timesMs.at(-1);
+  if (lastMs !== undefined)
+    return { lastBackupAtMs: lastMs, backupDueAtMs: lastMs + toleratedAgeMs(timesMs) };
+  const { code, message, lock } = stanza.status;
+  if (!WITHOUT_BACKUP.includes(code))
+    return { notes: [`the last backup is unknown: ${message.split('\n')[0]}`] };
+  return lock?.backup?.held ? { notes: ['the first backup is in progress'] } : { backupDueAtMs: 0 };
+}
+
+/**
+ * Returns the age at which the newest backup is overdue. The schedule is unknown, so this is twice the longest recent
+ * pause, and at least two days. Until the backups span a week, they may be the first of a weekly schedule.
+ */
+export function toleratedAgeMs(timesMs: readonly number[]): number {
+  const recent = timesMs.slice(-RECENT);
+  const pausesMs = recent.slice(1).map((atMs, index) => atMs - (recent[index] ?? atMs));
+  const spanMs = (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0);
+  return Math.max(2 * Math.max(DAY_MS, ...pausesMs), 8 * DAY_MS - spanMs);
 }

@@ -19,6 +19,8 @@ export type RehearsalFacts = Pick<
   | 'accessRules'
   | 'notes'
   | 'lastBackupAtMs'
+  | 'backupDueAtMs'
+  | 'localData'
 >;
 
 /** The pause between two examinations is this multiple of their duration, within these limits. */

@@ -1,0 +1,24 @@
+import { replicaWarnings } from '@holdfast/model';
+import { expect, test } from 'vitest';
+import { toleratedAgeMs } from '../../ocf/postgres/last-backup.ts';
+
+const DAY_MS = 86_400_000;
+
+test.each([
+  ['every night', [0, 1, 2, 3, 4, 5, 6], 2],
+  ['every working day', [0, 1, 2, 3, 4, 7, 8], 6],
+  ['every week', [0, 7, 14], 14],
+  ['only once', [0], 8],
+  ['three times on the first day', [0, 0.25, 0.5], 7.5],
+])('a backup that was taken %s is overdue in due time', (_, days, toleratedDays) => {
+  const timesMs = days.map((day) => day * DAY_MS);
+  const lastBackupAtMs = timesMs.at(-1) ?? 0;
+  const backupDueAtMs = lastBackupAtMs + toleratedAgeMs(timesMs);
+  const warningsAfter = (ageMs: number) =>
+    replicaWarnings(
+      { node: 'n1', role: 'primary', atMs: lastBackupAtMs + ageMs, lastBackupAtMs, backupDueAtMs },
+      [],
+    );
+  expect(warningsAfter(toleratedDays * DAY_MS - 1)).toEqual([]);
+  expect(warningsAfter(toleratedDays * DAY_MS)).toEqual([expect.stringContaining('days old')]);
+});
