@@ -49,6 +49,14 @@ export const PARAMETERS = {
     default: 'switch',
     reloadable: true,
   }),
+  disposable: parameter.string({
+    text: 'Data that planned work may lose without consent',
+    longText:
+      'Any of unlogged-tables, logical-slots and settings (those of ALTER SYSTEM), separated by commas. A ' +
+      'switchover, standby or drain that would lose other data of these kinds is refused without --accept.',
+    default: '',
+    reloadable: true,
+  }),
   hosts: parameter.string({
     text: 'Replication addresses of the nodes',
     longText:
