@@ -3,6 +3,7 @@ import { resourceIdOf } from '@holdfast/model';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { neverPromotedOf } from '../../shared/database/never-promoted.ts';
 import { versionOf } from '../../shared/database/server-programs.ts';
+import { readDuty } from './archive-duty.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
@@ -41,6 +42,8 @@ const SIGNIFICANT_FIELDS = [
   'wantsCheckpoint',
   'archiving',
   'lastBackupAtMs',
+  'backupDueAtMs',
+  'localData',
   'notes',
 ] as const;
 
@@ -121,7 +124,7 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
   const voiding = voidingSettings(context, facts.recovery ? { ...facts, commits: [] } : facts);
   const paused = facts.paused ? 'WAL replay is paused' : undefined;
   const missing = missingFilesReason(context.parameters.pgdata);
-  const warnings = [...warningsOf(facts), ...sharedWarnings(context)];
+  const warnings = [...warningsOf(context, facts), ...sharedWarnings(context)];
   const warning = [missing ?? pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)]
     .flat()
     .join('; ');
@@ -146,11 +149,12 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
 }
 
 /** Warns of a failing archive, and of the logical slots that a former primary has kept. */
-function warningsOf({ recovery, slots, isArchiveFailing }: ServerStatus): string[] {
+function warningsOf({ parameters }: Context, { recovery, slots, failingFile }: ServerStatus): string[] {
+  // The archive may refuse a file of the former primary because it has it. In an outage, the next file fails too.
   if (!recovery)
-    return isArchiveFailing
-      ? ['archive_command is failing, and a shutdown would leave a gap in the WAL archive']
-      : [];
+    return failingFile === null || readDuty(parameters.pgdata)?.files?.includes(failingFile)
+      ? []
+      : ['archive_command is failing, and the WAL accumulates on every node'];
   return slots.all
     .filter(
       ({ physical, active, failover, restart }) => !physical && !active && !failover && restart !== null,

@@ -59,7 +59,7 @@ export class IdleServer {
   remember(
     view: ClusterView,
     facts: ServerStatus,
-    { obstacles, refusedBy, accessRules, seenAs }: RehearsalFacts,
+    { obstacles, refusedBy, accessRules, seenAs, localData }: RehearsalFacts,
   ): void {
     if (!isCalm(view, facts) || refusedBy) return;
     const reports = [view.own, ...view.reports].map((each) => [
@@ -67,6 +67,7 @@ export class IdleServer {
       each?.role,
       each?.sync,
       each?.neverPromoted,
+      each?.archivedTo?.toString(),
     ]);
     const findings = JSON.stringify([
       view.record?.revision,
@@ -76,6 +77,7 @@ export class IdleServer {
       obstacles,
       accessRules,
       seenAs,
+      localData,
     ]);
     lastChecks.set(this.#key, {
       appearance: this.#appearance,

@@ -1,6 +1,7 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replication } from '@holdfast/agent-sdk';
+import { readDuty } from './archive-duty.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
 import { positionOf, query, type ServerStatus } from './server-status.ts';
@@ -75,7 +76,9 @@ function advanceTarget(
   if (active || restart === null || reached === undefined) return undefined;
   // Do not pass the redo LSN: a rewound former primary replays from the last checkpoint before the failover.
   const redo = BigInt(facts.slots.redo);
-  const target = reached < redo ? reached : redo;
+  // After a promotion, this server would have to archive the WAL that the primary has not.
+  const archived = BigInt(readDuty(context.parameters.pgdata)?.from ?? redo);
+  const target = [redo, archived].reduce((a, b) => (a < b ? a : b), reached);
   const segment = BigInt(facts.segment);
   if (target / segment <= BigInt(restart) / segment) return undefined;
   const relation = replication.compareData(member?.position ?? {}, positionOf(context, facts) ?? {});

@@ -39,7 +39,6 @@ import { setup } from './setup.ts';
 import { applyShared } from './shared-configuration.ts';
 import { stopPrimary } from './stop-primary.ts';
 import { cleanShutdownOf, wakeStoppedPrimary } from './stopped-primary.ts';
-import { noteArchiveGap } from './wal-archive.ts';
 
 /** Maximum length of an `application_name`. PostgreSQL truncates longer ones. */
 const MAX_NAME_LENGTH = 63;
@@ -148,10 +147,8 @@ export const postgres = defineAgent({
 
   async stop(context) {
     const keepsScore = restartsAsPrimary(context);
-    const wasRunning = postmasterPid(context.parameters.pgdata) !== undefined;
     await stopBringUp(context);
     await stopPostgres(context);
-    if (wasRunning) await bestEffort(context, () => noteArchiveGap(context));
     await bestEffort(context, async () => {
       const board = new ReplicationBoard(context);
       await Promise.all([board.withdraw(), keepsScore || board.setPromotionScore(undefined)]);
@@ -163,7 +160,6 @@ export const postgres = defineAgent({
   async demote(context) {
     const isArchiving = await stopPrimary(context);
     await bestEffort(context, () => reportCleanShutdown(context, isArchiving));
-    if (!isArchiving) await bestEffort(context, () => noteArchiveGap(context));
     await startBringUp(context, undefined, isReplacedByOthers(context) ? PROMOTION_HEAD_START_MS : 0);
   },
 
@@ -293,7 +289,12 @@ async function reportCleanShutdown(context: Context, isArchiving: boolean): Prom
     };
   const present = noted && (await board.writeRecord(record, noted)) ? noted : record;
   const verified = noted && present === noted ? { verified: true as const } : {};
-  await board.report({ ...stopped.report, cutAt: present?.revision ?? 0, ...verified });
+  await board.report({
+    ...stopped.report,
+    cutAt: present?.revision ?? 0,
+    ...verified,
+    ...(isArchiving && { archiving: true }),
+  });
   // Mark it as a standby now, in case the rest of the demotion is interrupted.
   becomeStandby(pgdata);
   changeSettings(context, recoverySettings(context));

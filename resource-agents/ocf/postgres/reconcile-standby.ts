@@ -4,6 +4,7 @@ import { AgentError, type replication } from '@holdfast/agent-sdk';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { signalAll } from '../../shared/processes/server-processes.ts';
+import { noteArchiveEnd } from './archive-duty.ts';
 import { changeSettings, hasUpstreamInFile } from './auto-conf.ts';
 import { type ClusterView, connectionTo, publishReport, reportOf, streamSettings } from './cluster-view.ts';
 import { hasSpaceToTakeOver, pgdataFullReason, readControl, shutdownId } from './data-files.ts';
@@ -93,6 +94,7 @@ export async function reconcileStandby(
   // Do not update scores in a notification: that would abort the transition before the virtual IP moves.
   await reportStandby(context, { view, facts, primary, trouble, isScored: promoted === undefined });
   if (hasDiverged) return 'rewind';
+  noteArchiveEnd(context, facts, view.primary);
   if (promoted === undefined) await maintainSlots(context, view, facts);
   return isStuck && refusal === undefined && (await hasRemovedWal(context, connection, facts))
     ? 'renew'

@@ -17,6 +17,7 @@ import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import { type ClusterView, connectionTo } from './cluster-view.ts';
 import { isMountPoint, pgdataFullReason } from './data-files.ts';
 import { lastBackup } from './last-backup.ts';
+import { recentLocalData } from './local-data.ts';
 import { outsideStandbys } from './outside-standbys.ts';
 import type { Context } from './parameters.ts';
 import { examinePeers, peersOf } from './peer-connections.ts';
@@ -75,7 +76,7 @@ async function costlyFacts(
   const peerKey = JSON.stringify([key, hosts, conninfo, view.primary?.node, peersOf(view)]);
   const { archiveCommand, system } = status;
   const backups = { path: `${path}-backup`, key: sha256(archiveCommand).toString('hex'), isUrgent };
-  const [backup, local, peers] = await Promise.all([
+  const [backup, local, peers, localData] = await Promise.all([
     status.recovery || archiveCommand === ''
       ? {}
       : recentFacts({ ...backups, steadySeconds: STEADY_SECONDS.backup }, () =>
@@ -85,8 +86,12 @@ async function costlyFacts(
     recentFacts({ path: `${path}-peers`, key: peerKey, isUrgent, steadySeconds: STEADY_SECONDS.peers }, () =>
       examinePeers(context, view),
     ),
+    recentLocalData(context, status, isUrgent),
   ]);
-  return withObstacles({ ...backup, ...peers, ...local }, peers.obstacles ?? []);
+  return withObstacles(
+    { ...backup, ...peers, ...local, ...(localData.length > 0 && { localData }) },
+    peers.obstacles ?? [],
+  );
 }
 
 export function withObstacles(facts: RehearsalFacts, more: readonly replication.Obstacle[]): RehearsalFacts {

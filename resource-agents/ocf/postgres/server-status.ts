@@ -86,8 +86,11 @@ export interface ServerStatus extends Durability {
   readonly sessions: { readonly all: number; readonly open: number; readonly oldestSeconds: number | null };
   /** Empty if `archive_mode` is off. */
   readonly archiveCommand: string;
-  /** Whether the last attempt to archive a WAL file has failed. */
-  readonly isArchiveFailing: boolean;
+  readonly archiveMode: 'off' | 'on' | 'always';
+  /** The WAL file on which the last attempt to archive one has failed. Null if that attempt has succeeded. */
+  readonly failingFile: string | null;
+  /** The number of WAL files archived since the statistics were reset. */
+  readonly archivedCount: number;
   /** Whether `default_transaction_read_only` is on for the server, and no role or database overrides it. */
   readonly isReadOnly: boolean;
   /** `update_process_title`. */
@@ -132,8 +135,10 @@ select json_build_object(
     'oldestSeconds', round(extract(epoch from now() - min(xact_start)))) from pg_stat_activity
     where backend_type = 'client backend' and application_name <> '${APPLICATION_NAME}'),
   'archiveCommand', case current_setting('archive_mode') when 'off' then '' else current_setting('archive_command') end,
-  'isArchiveFailing', current_setting('archive_mode') <> 'off' and exists (select from pg_stat_archiver
-    where last_failed_time > coalesce(last_archived_time, '-infinity')),
+  'archiveMode', current_setting('archive_mode'),
+  'failingFile', (select last_failed_wal from pg_stat_archiver
+    where current_setting('archive_mode') <> 'off' and last_failed_time > coalesce(last_archived_time, '-infinity')),
+  'archivedCount', (select archived_count from pg_stat_archiver),
   'standbys', (select json_agg(json_build_object('name', application_name, 'state', state,
     'confirms', sync_priority > 0 and state in ('streaming', 'catchup') and flush_lsn is not null,
     'address', host(client_addr),
@@ -156,6 +161,18 @@ export function monitorQuery(context: Context, statement: string): Promise<strin
   );
 }
 
+/** Runs such a query in a database whose owner may have changed its settings. @throws AgentError */
+export function queryDatabase(
+  context: Context,
+  database: string,
+  statement: string,
+  timeoutMs: number,
+): Promise<string> {
+  // The server ends the statement by itself, since it would not notice that the client has been killed.
+  const options = `${UNLOGGED_OPTIONS} -c statement_timeout=${timeoutMs} -c search_path=pg_catalog -c role=none`;
+  return query(context, statement, undefined, options, database);
+}
+
 /** Returns what the server has answered if a query has failed although the server works, otherwise undefined. */
 export async function refusalIn(context: Context, error: unknown): Promise<string | undefined> {
   if (!(error instanceof QueryError)) return undefined;
@@ -175,6 +192,7 @@ export async function query(
   statement: string,
   timeoutMs = toleranceMs(context) + 5000,
   options = '',
+  database = 'postgres',
 ): Promise<string> {
   const where = endpointArguments(context);
   const env = {
@@ -183,13 +201,14 @@ export async function query(
     PGCONNECT_TIMEOUT: String(Math.ceil(toleranceMs(context) / 1000) + 2),
     PGAPPNAME: APPLICATION_NAME,
   };
-  const run = (database: string) =>
-    runAsServerUser(context, 'psql', [...where, '-d', database, '-XwAtqc', statement], timeoutMs, { env });
-  const result = await run('postgres');
+  const name = `dbname='${database.replace(/['\\]/g, '\\$&')}'`;
+  const run = (connection: string) =>
+    runAsServerUser(context, 'psql', [...where, '-d', connection, '-XwAtqc', statement], timeoutMs, { env });
+  const result = await run(name);
   if (result.code === 0) return result.stdout.trim();
   if (NO_CONNECTION.test(result.stderr)) {
     // A replication connection to a database also runs SQL, and counts against max_wal_senders instead.
-    const spare = await run('dbname=postgres replication=database');
+    const spare = await run(`${name} replication=database`);
     if (spare.code === 0) return spare.stdout.trim();
   }
   throw new QueryError(result);

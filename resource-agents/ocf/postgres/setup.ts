@@ -18,6 +18,7 @@ import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { connectionTo, readClusterView } from './cluster-view.ts';
 import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { readControl } from './data-files.ts';
+import { presentLocalData } from './local-data.ts';
 import { isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
@@ -42,6 +43,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   'check-settings': async (context) => refuse(await checkSettings(context)),
   verify,
   pending,
+  'local-data': presentLocalData,
   // An adopted server has its own applications.
   login: async (context, argument) =>
     existsSync(join(context.parameters.pgdata, CREATED))

@@ -1,5 +1,6 @@
 import type { replication } from '@holdfast/agent-sdk';
 import { unarchivedSegments } from '../../shared/database/stuck-archiver.ts';
+import { archiveEnd } from './archive-duty.ts';
 import type { Context } from './parameters.ts';
 import type { ServerStatus } from './server-status.ts';
 
@@ -7,33 +8,23 @@ import type { ServerStatus } from './server-status.ts';
 const CHECKPOINT_BYTES = 64n * 1024n * 1024n;
 /** More WAL files than this are a backlog of the archive. */
 const BACKLOG_FILES = 8;
-const MAX_NAMED = 5;
 
 /** Builds the part of a primary's report that says what its demotion would cost. */
 export function switchoverFacts(
   { parameters: { pgdata } }: Context,
   facts: ServerStatus,
-): Pick<replication.CopyReport, 'switchoverCosts' | 'wantsCheckpoint' | 'archiving'> {
-  const { sessions, slots, isArchiveFailing } = facts;
-  const left = slots.all.filter(({ physical, temporary, failover }) => !physical && !temporary && !failover);
+): Pick<replication.CopyReport, 'switchoverCosts' | 'wantsCheckpoint' | 'archiving' | 'archivedTo'> {
+  const { sessions, failingFile, archiveMode, segment, at } = facts;
   const open =
     sessions.open === 0
       ? ''
       : ` (${sessions.open} in a transaction, the oldest for ${sessions.oldestSeconds} s)`;
-  const switchoverCosts = [
-    sessions.all === 0
-      ? []
-      : `the switchover ends ${sessions.all} client session${sessions.all === 1 ? '' : 's'}${open}`,
-    left
-      .slice(0, MAX_NAMED)
-      .map(({ name }) => `the logical slot ${name} stays behind: recreate it on the new primary`),
-    left.length > MAX_NAMED ? `${left.length - MAX_NAMED} more logical slots stay behind` : [],
-    isArchiveFailing ? 'archive_command is failing, so the WAL archive will have a gap' : [],
-  ].flat();
+  const ended = `the switchover ends ${sessions.all} client session${sessions.all === 1 ? '' : 's'}${open}`;
   return {
-    ...(switchoverCosts.length > 0 && { switchoverCosts }),
+    ...(sessions.all > 0 && { switchoverCosts: [ended] }),
     ...(wantsCheckpoint(facts) && { wantsCheckpoint: true }),
-    ...(!isArchiveFailing && unarchivedSegments(pgdata) > BACKLOG_FILES && { archiving: true }),
+    ...(failingFile === null && unarchivedSegments(pgdata) > BACKLOG_FILES && { archiving: true }),
+    ...(archiveMode === 'on' && { archivedTo: archiveEnd(pgdata, BigInt(segment), BigInt(at)) }),
   };
 }
 
