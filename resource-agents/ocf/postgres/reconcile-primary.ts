@@ -14,6 +14,7 @@ import {
 } from './cluster-view.ts';
 import { pgdataFullReason } from './data-files.ts';
 import { hangingCommits } from './hanging-commits.ts';
+import { archiveInheritedWal } from './inherited-wal.ts';
 import { recordLagLimit } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
 import { outsideStandbys } from './outside-standbys.ts';
@@ -86,6 +87,7 @@ export async function reconcilePrimary(
   // Leave the rest to a monitor, because clients may be waiting for the post-promote notification.
   if (context.operation !== 'monitor') return;
   clearRestoreMark(context);
+  await archiveInheritedWal(context, view, facts);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
   if (wantsCheckpoint(facts))
