@@ -140,7 +140,7 @@ test.for(CASES)(
       drain:
         obstacleToStart(
           { node: 'n3', resources: [] },
-          { status, leaving: [], keepsQuorum: true, lagging: [] },
+          { status, leaving: [], keepsQuorum: true, lagging: [], costs: [] },
         ) === undefined,
       balancer: balancerSendsClients(status, /romoted/.test(text)),
     }).toEqual({

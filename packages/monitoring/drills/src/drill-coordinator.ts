@@ -73,8 +73,8 @@ export class DrillCoordinator {
 
   /** Starts a drill, or schedules it if `when` is set. @throws HoldfastError DRILL_REFUSED */
   async submit(request: Omit<DrillRequest, 'origin'>, by: DrillAuthor): Promise<DrillAnswer> {
-    const { resource, kind, probe, when, zone } = request;
-    const spec = { resource, kind, probe };
+    const { resource, kind, probe, accept, when, zone } = request;
+    const spec = { resource, kind, probe, ...(accept && { accept }) };
     // Called only for validation: it throws if the probe is invalid.
     probeOf(probe, { runner: this.#options.runner, monitor: async () => false });
     if (when === undefined) return this.#startDrill(spec, by);

@@ -5,6 +5,7 @@ import {
   type ClusterInformation,
   type Configuration,
   changeToJson,
+  consentError,
   diffConfigurations,
   HoldfastError,
   parseDurationMs,
@@ -22,6 +23,7 @@ import {
   withBundlesSplit,
 } from '@holdfast/protocol';
 import { type DrillActions, edited } from './drill-actions.ts';
+import { drillCosts } from './drill-costs.ts';
 import { drillRecords } from './drill-records.ts';
 import { type SimulationResult, simulateInWorker } from './simulate-in-worker.ts';
 
@@ -36,7 +38,7 @@ const FORECAST_POLL_MS = 250;
 
 /**
  * Determines what a drill would disrupt, without changing anything. Refuses the drill unless the cluster is healthy and
- * the policy engine forecasts a full recovery. @throws HoldfastError DRILL_REFUSED
+ * the policy engine forecasts a full recovery. @throws HoldfastError DRILL_REFUSED, CONSENT_REQUIRED
  */
 export async function prepareDrill(
   spec: DrillWish,
@@ -62,6 +64,9 @@ export async function prepareDrill(
   const harm = permanentStops(planned, spec.kind === 'node' ? node : undefined);
   if (harm.length > 0) refuse(`some resources would not recover: ${harm.join('; ')}`);
   const names = new Set(withBundlesSplit(resourcesIn(home.resource, status)).map(({ id }) => id));
+  const killed = spec.kind === 'kill' ? [...names] : [];
+  const unaccepted = consentError(drillCosts(now, plan, killed), spec.accept);
+  if (unaccepted) throw unaccepted;
   const own = plan.steps.filter(
     (step) => names.has(step.subject) && step.to !== undefined && step.to !== node,
   );

@@ -1,3 +1,5 @@
+import type { CostKind } from '@holdfast/model';
+
 /**
  * The phase of a drain. `moving`: the node's resources move away. `running`: the command runs. `rebooting`: the command
  * has ended and the host has yet to reboot. `returning`: the node takes resources again and its replicas catch up.
@@ -23,6 +25,8 @@ export interface DrainRequest {
   readonly id: string;
   /** For `acquire`: the time that each phase may take, in milliseconds. */
   readonly timeoutMs?: number;
+  /** For `acquire`: what the operator agrees that the drain may cost a database. @default nothing */
+  readonly accept?: readonly CostKind[];
   /** For `failed`: how the command ended. */
   readonly problem?: string;
   /** The node that received the request, which fills this in. */

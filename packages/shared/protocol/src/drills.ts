@@ -1,3 +1,5 @@
+import type { CostKind } from '@holdfast/model';
+
 /** The request protocol over which nodes coordinate failover drills: DrillMessage. */
 export const DRILL_PROTOCOL = '/holdfast/drill/1';
 
@@ -16,6 +18,8 @@ export interface DrillWish {
    * that must exit with 0, or `monitor` for the resource's own monitor.
    */
   readonly probe: string;
+  /** What the operator agrees that the drill may cost a database. @default nothing */
+  readonly accept?: readonly CostKind[];
 }
 
 /** Body of POST /v1/drill. */

@@ -1,4 +1,5 @@
 import { refusal } from '@holdfast/cluster-state';
+import { consentError } from '@holdfast/model';
 import type { DrainSources, Respond } from '@holdfast/node';
 import { authorshipOf, type NodeContext, readOnly } from '@holdfast/node';
 import { dueEvent, nextDrain } from '@holdfast/operator-state';
@@ -212,7 +213,7 @@ export class DrainCoordinator {
     return { type: 'clear', problem: holder?.problem ?? CANCELLED };
   }
 
-  #acquire(node: string, { id, timeoutMs = 0 }: DrainRequest): DrainEvent | DrainAnswer | undefined {
+  #acquire(node: string, { id, timeoutMs = 0, accept }: DrainRequest): DrainEvent | DrainAnswer | undefined {
     const { state } = this.#context.replica;
     const { holder } = state.drain;
     if (state.drain.whyAborted(id) !== undefined) return undefined;
@@ -229,6 +230,12 @@ export class DrainCoordinator {
     const view = this.#view(node);
     const reason = obstacleToBegin(node, view, this.forecast.stopsWithout(node, this.#currentStatus()));
     if (reason !== undefined) return { state: 'waiting', node, reason };
+    // The costs come last, because a replica that is still catching up may remove them.
+    const error = consentError(view.costs, accept);
+    if (error) {
+      this.#waiters.delete(node);
+      return { state: 'refused', node, reason: `${error.message}: ${error.action}` };
+    }
     return { type: 'begin', timeoutMs, resources: servicesOn(node, view) };
   }
 

@@ -1,4 +1,5 @@
 import { assessResource, degradedInstances, isService } from '@holdfast/health';
+import type { PlannedCost } from '@holdfast/model';
 import {
   isStoppedOnPurpose,
   type LostService,
@@ -9,6 +10,7 @@ import {
   warningsOf,
 } from '@holdfast/protocol';
 import type { Drain } from '@holdfast/protocol/log';
+import { TOO_FEW } from '../database-health.ts';
 
 /** What the leader knows about the cluster when it decides whether a drain may go on. */
 export interface DrainView {
@@ -22,6 +24,8 @@ export interface DrainView {
   readonly keepsQuorum: boolean;
   /** Describes each database replica that runs and has not caught up. */
   readonly lagging: readonly string[];
+  /** What the drain would cost the databases. It begins only if the operator has accepted all of that. */
+  readonly costs: readonly PlannedCost[];
 }
 
 /** Warnings that keep every node from being spared. */
@@ -55,7 +59,11 @@ export function obstacleToBegin(
   if (obstacle !== undefined) return obstacle;
   if (stops === undefined) return 'the forecast is being computed';
   const devices = new Set(status.resources.filter((each) => !isService(each)).map(({ id }) => id));
-  const lost = stops.find(({ resource }) => !devices.has(resource));
+  // Writes that would wait are among the costs, for which the operator can give consent.
+  const isCost = ({ resource, reason }: LostService) =>
+    reason === TOO_FEW &&
+    view.costs.some(({ database, kind }) => database === resource && kind === 'waiting-writes');
+  const lost = stops.find((each) => !devices.has(each.resource) && !isCost(each));
   if (lost === undefined) return undefined;
   const absent = lost.lacksReadyNode ? 'would have no ready node' : 'would not run';
   const effect = lost.unpromoted ? 'would have no promoted instance' : absent;

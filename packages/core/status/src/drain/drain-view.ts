@@ -3,8 +3,11 @@ import { isMajority } from '@holdfast/consensus';
 import {
   catchUpProblem,
   isUnreadableRecord,
+  type PlannedCost,
+  plannedCosts,
   replicationRecordFromText,
   replicationRecordName,
+  resourceValues,
 } from '@holdfast/model';
 import type { ResourceReport, StatusReport } from '@holdfast/protocol';
 import { instanceReportsOf } from '../database-health.ts';
@@ -42,7 +45,21 @@ export function drainView(
     leaving: members.filter((each) => each.status === 'admitted' && each.leaving).map(({ name }) => name),
     keepsQuorum: isMajority(voters, (name) => present.has(name)),
     lagging: status.resources.flatMap((each) => laggingReplicas(context, leader, each, node)),
+    costs: status.resources.flatMap((each) => costsOfDrain(context, leader, each, node)),
   };
+}
+
+function costsOfDrain(
+  { replica: { state }, wallMs }: StatusView,
+  leader: LeaderView,
+  { id, nodes }: ResourceReport,
+  drained: string,
+): PlannedCost[] {
+  if (!nodes.includes(drained)) return [];
+  const reports = instanceReportsOf(state, leader.reports, id).filter(({ node }) => nodes.includes(node));
+  const parameter = (name: string) => resourceValues(state.configuration.configuration, 'params')(id, name);
+  const demotes = reports.some(({ node, role }) => node === drained && role === 'primary');
+  return plannedCosts({ id, parameter, reports }, { absent: [drained], demotes }, wallMs);
 }
 
 function laggingReplicas(

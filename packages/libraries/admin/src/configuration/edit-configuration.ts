@@ -3,6 +3,7 @@ import { ConfigurationDraft, commitEdit, containsChange, withProtectionOf } from
 import {
   type Configuration,
   type ConfigurationChange,
+  type CostKind,
   changeToJson,
   DELETION_PROTECTION,
   deletionsBy,
@@ -12,6 +13,7 @@ import {
   type Finding,
   findingsError,
   HoldfastError,
+  inspectableDatabases,
   isDeletionProtected,
   MAINTENANCE_UNTIL,
   maintenanceTimers,
@@ -22,6 +24,7 @@ import {
   withRecordsRenamed,
 } from '@holdfast/model';
 import type { TransitionPreview } from '@holdfast/what-if';
+import { costsOfPreview, requireConsent } from '../database/change-costs.ts';
 import type { DisplayReader } from '../reading/display-reader.ts';
 import { agentFindings } from './agent-findings.ts';
 import { planChange, previewChange } from './change-preview.ts';
@@ -57,6 +60,11 @@ export interface CommitOptions {
   readonly allowDeletion?: boolean;
   /** Asks for that consent, in place of `consent`, and throws to cancel the change. */
   readonly confirmDeletion?: (harm: string, plan: TransitionPreview | undefined) => Promise<void>;
+  /**
+   * What the user agrees that the change may cost a database. Any other cost refuses the change, also in a dry run.
+   * @default the costs are not checked, as for a step of a command that has already done so
+   */
+  readonly accept?: readonly CostKind[];
   /** Callback for warnings about lost redundancy and restarted databases, called before the commit. */
   readonly warn?: (sentence: string) => void;
   /** Callback that sees a valid change before it is applied, also in a dry run, and throws to cancel it. */
@@ -199,9 +207,7 @@ async function checkAndSend(
   await options.review?.(before, after);
   const json = changeToJson(change);
   const isLocal = dryRun && options.reader?.staleness !== undefined;
-  if (warn && !isLocal && affectsPlacement(change, before))
-    for (const sentence of await redundancyWarnings(client, () => previewChange(client, json)))
-      warn(sentence);
+  if (!isLocal && affectsPlacement(change, before)) await checkPlacement(client, json, before, options);
   if (warn && !dryRun)
     for (const sentence of await restartWarnings(before, after, () => planChange(client, json)))
       warn(sentence);
@@ -238,6 +244,21 @@ async function checkAndSend(
     ...(dryRun && plan ? { plan } : {}),
     ...(answer && 'index' in answer ? { index: answer.index } : {}),
   };
+}
+
+/** Warns of lost redundancy and of accepted costs. @throws HoldfastError CONSENT_REQUIRED */
+async function checkPlacement(
+  client: ControlClient,
+  change: unknown,
+  before: Configuration,
+  { accept, warn }: CommitOptions,
+): Promise<void> {
+  const isChecked = accept !== undefined && inspectableDatabases(before).length > 0;
+  const preview = isChecked ? await previewChange(client, change) : undefined;
+  const costs = accept && preview ? requireConsent(await costsOfPreview(client, preview), accept) : [];
+  if (!warn) return;
+  const risks = await redundancyWarnings(client, async () => preview ?? previewChange(client, change));
+  for (const sentence of new Set([...costs, ...risks])) warn(sentence);
 }
 
 async function harmOf(

@@ -2,7 +2,7 @@ import { type OptionRule, scanArguments } from '@holdfast/model';
 
 /** Flags that may appear anywhere in a statement's arguments. */
 const KNOWN: readonly OptionRule[] = [
-  ...['socket', 'file', 'timeout'].map((name): OptionRule => ({ names: [name], value: 'text' })),
+  ...['socket', 'file', 'timeout', 'accept'].map((name): OptionRule => ({ names: [name], value: 'text' })),
   ...['json', 'dry-run', 'force', 'ask', 'yes', 'help'].map(
     (name): OptionRule => ({ names: [name], value: 'none' }),
   ),

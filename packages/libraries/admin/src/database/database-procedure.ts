@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
+import { type CostKind, HoldfastError, type PlannedChange, type PlannedCost } from '@holdfast/model';
 import { isTransient } from '../configuration/timed-edit.ts';
+import { costsOfStep, requireConsent } from './change-costs.ts';
 import { DatabaseState, readCluster } from './database-state.ts';
 import { type LingeringConstraints, type Placement, TemporaryConstraints } from './temporary-constraints.ts';
 
@@ -24,6 +25,8 @@ export interface ProcedureOptions {
   readonly clone: string;
   /** Timeout of each step. */
   readonly waitMs: number;
+  /** What the user agrees that the command may cost the database. @default nothing */
+  readonly accept?: readonly CostKind[] | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -60,6 +63,18 @@ export class DatabaseProcedure {
     );
     if (state === undefined) throw this.refusal(missing);
     return state;
+  }
+
+  /** Logs what a change costs the database. @throws HoldfastError CONSENT_REQUIRED unless the user has accepted it */
+  async requireConsent(state: DatabaseState, change: PlannedChange): Promise<void> {
+    const costs = await costsOfStep(this.client, state, change);
+    for (const line of requireConsent(costs, this.#options.accept ?? [])) this.log(`note: ${line}`);
+  }
+
+  /** Returns the costs of a change that the user has not accepted. */
+  async unacceptedCosts(state: DatabaseState, change: PlannedChange): Promise<PlannedCost[]> {
+    const costs = await costsOfStep(this.client, state, change);
+    return costs.filter(({ kind }) => !this.#options.accept?.includes(kind));
   }
 
   refusal(problem: string): HoldfastError {

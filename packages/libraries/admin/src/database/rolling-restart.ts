@@ -1,3 +1,4 @@
+import { describeCost } from '@holdfast/model';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 import { restartPrimary, restartReplica } from './restart-instance.ts';
@@ -8,7 +9,7 @@ export type RestartStep =
   | { readonly kind: 'primary'; readonly node: string; readonly reason: string }
   | { readonly kind: 'switchover'; readonly node: string; readonly to: string };
 
-/** Checks the preconditions and orders the restarts. @throws HoldfastError DATABASE_NOT_READY */
+/** Checks the preconditions and orders the restarts. @throws HoldfastError DATABASE_NOT_READY, CONSENT_REQUIRED */
 export async function planRestart(procedure: DatabaseProcedure): Promise<RestartStep[]> {
   const first = await procedure.require(firstProblem);
   // Wait for fresh reports, because the operator may have just edited the settings.
@@ -18,6 +19,7 @@ export async function planRestart(procedure: DatabaseProcedure): Promise<Restart
       return now.obstacle ?? firstProblem(now) ?? (stale && `${stale} has not reported its settings yet`);
     },
   });
+  for (const each of state.replicas) await procedure.requireConsent(state, { absent: [each] });
   const node = state.primary ?? '';
   const { pendingRestart = [], primaryFirst } = state.reportOf(node) ?? {};
   const replicas = state.replicas.map((each): RestartStep => ({ kind: 'replica', node: each }));
@@ -35,7 +37,19 @@ export async function planRestart(procedure: DatabaseProcedure): Promise<Restart
       ? 'no replica has the same pending settings'
       : await planSwitchover(procedure, state, candidates);
   if (typeof plan === 'string') return [...replicas, { kind: 'primary', node, reason: plan }];
+  const reason = await lossInSwitchover(procedure, state, plan.to);
+  if (reason !== undefined) return [...replicas, { kind: 'primary', node, reason }];
   return [...replicas, { kind: 'switchover', node, to: plan.to }, { kind: 'replica', node }];
+}
+
+/** Describes what a switchover would lose without the user's consent. A restart in place keeps all of it. */
+async function lossInSwitchover(
+  procedure: DatabaseProcedure,
+  state: DatabaseState,
+  successor: string,
+): Promise<string | undefined> {
+  const costs = await procedure.unacceptedCosts(state, { demotes: true, successor });
+  return costs.map(describeCost).join('; ') || undefined;
 }
 
 export function describeStep(step: RestartStep): string {
@@ -71,6 +85,13 @@ export async function runRollingRestart(
         procedure,
         step.to,
       );
+      // The restarts of the replicas may have taken minutes.
+      const reason = await lossInSwitchover(procedure, ready.state, step.to);
+      if (reason !== undefined) {
+        procedure.log(`no switchover, because ${reason}`);
+        await restartPrimary(procedure, ready.state);
+        break;
+      }
       await switchOver(procedure, ready.state, ready.plan);
       primary = step.to;
     }

@@ -4,6 +4,7 @@ import {
   type ClusterInformation,
   type CopyReport,
   choiceWithoutPrimary,
+  describeCost,
   isTrue,
   replicaSetState,
 } from '@holdfast/model';
@@ -25,10 +26,7 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
     };
     const absent = copies.map(({ node }) => node).filter((node) => !canHostResources(after, node));
     if (blocksCommits(parametersOf(now, id), copies, nowMs, absent))
-      return (
-        `after this change, ${id} has too few replicas, and synchronous=strict blocks its commits: ` +
-        'see holdfast db status'
-      );
+      return describeCost({ database: id, kind: 'waiting-writes', names: [] });
     if (staying.some(canTakeOver)) return [];
     return leaves(record.primary)
       ? `no replica of ${id} can take over from ${record.primary}: see holdfast db status`

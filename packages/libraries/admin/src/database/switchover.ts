@@ -2,6 +2,7 @@ import {
   CHECKPOINT_REQUEST,
   type ClusterInformation,
   checkpointRequestName,
+  dataLeftBehind,
   HoldfastError,
   obstacleText,
   parseDurationMs,
@@ -31,8 +32,11 @@ export async function planSwitchover(
 ): Promise<Switchover | string> {
   const score = (node: string) => state.promotionScore(node);
   const lagMs = (node: string) => state.reportOf(node)?.lagMs ?? 0;
+  const own = state.reportOf(state.primary ?? '')?.localData;
+  const lost = (node: string) => dataLeftBehind(own, state.reportOf(node)?.localData).length;
+  const bestFirst = (a: string, b: string) => lost(a) - lost(b) || score(b) - score(a) || lagMs(a) - lagMs(b);
   const reasons: string[] = [];
-  for (const node of candidates.toSorted((a, b) => score(b) - score(a) || lagMs(a) - lagMs(b))) {
+  for (const node of candidates.toSorted(bestFirst)) {
     const unfit = score(node) > 0 ? undefined : `the replica on ${node} cannot be promoted yet`;
     const plan =
       state.replicaProblem(node) ??
@@ -76,7 +80,7 @@ export async function requireSwitchover(
   return { state, plan: plans[0]! };
 }
 
-/** Returns one line for each thing that the demotion of the primary ends or leaves behind. */
+/** Returns one line for each thing that the demotion of the primary ends. */
 export function switchoverCosts(state: DatabaseState): string[] {
   return (state.reportOf(state.primary ?? '')?.switchoverCosts ?? []).map((each) => `note: ${each}`);
 }

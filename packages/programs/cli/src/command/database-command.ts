@@ -1,5 +1,5 @@
 import { DatabaseProcedure, readCluster, readDatabases, reportsOf, requireKnownNode } from '@holdfast/admin';
-import { HoldfastError } from '@holdfast/model';
+import { type CostKind, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { durationFlagOr } from './duration-flag.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
@@ -24,7 +24,7 @@ export function databaseFlags(wait: string) {
 export abstract class DatabaseCommand extends HoldfastCommand {
   /** Runs `work`, then removes the temporary constraints that it set, even after a failure or a signal. */
   protected async withDatabase(
-    flags: ConnectionFlags & { readonly wait: number },
+    flags: ConnectionFlags & { readonly wait: number; readonly accept?: readonly CostKind[] | undefined },
     {
       name,
       id,
@@ -58,6 +58,7 @@ export abstract class DatabaseCommand extends HoldfastCommand {
       id: database.id,
       clone: cloneOf(database.id),
       waitMs: flags.wait,
+      accept: flags.accept,
       log: (line) => this.printLines(line),
     });
     const signal = await orInterrupted(() => work(procedure)).finally(() => procedure.close());

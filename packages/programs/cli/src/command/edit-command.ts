@@ -6,9 +6,10 @@ import {
   reportsOf,
 } from '@holdfast/admin';
 import type { ConfigurationDraft } from '@holdfast/formats';
-import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
+import { type CostKind, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import type { PreviewStep } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
+import { acceptFlag } from './accept-flag.ts';
 import { consentFor, deletionConsent } from './confirmation.ts';
 import { waitFlag } from './duration-flag.ts';
 import { PreviewableCommand, type PreviewFlags } from './previewable-command.ts';
@@ -16,6 +17,7 @@ import { PreviewableCommand, type PreviewFlags } from './previewable-command.ts'
 /** Flags shared by all commands that change the configuration. */
 export interface ChangeFlags extends PreviewFlags {
   readonly force: boolean;
+  readonly accept?: readonly CostKind[] | undefined;
   /** Milliseconds. */
   readonly wait?: number | undefined;
 }
@@ -37,6 +39,7 @@ export abstract class EditCommand extends PreviewableCommand {
   static override baseFlags = {
     ...PreviewableCommand.baseFlags,
     wait: waitFlag(),
+    accept: acceptFlag('CHANGE'),
     force: Flags.boolean({
       description: 'Apply the change even if agent validation fails, and report the errors as warnings',
       default: false,
@@ -110,6 +113,7 @@ export abstract class EditCommand extends PreviewableCommand {
     return {
       dryRun: flags['dry-run'],
       force: flags.force,
+      accept: flags.accept ?? [],
       reader: this.reader(flags),
       warn,
       progress,

@@ -1,12 +1,14 @@
 import {
+  costsOfPreview,
   fetchConfiguration,
   planBetween,
   previewChange,
   redundancyWarnings,
+  requireConsent,
   withoutNode,
 } from '@holdfast/admin';
 import { listed } from '@holdfast/client';
-import type { ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
+import type { ClusterInformation, CostKind, RevisionedConfiguration } from '@holdfast/model';
 import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
 import { consentFor } from './confirmation.ts';
@@ -74,6 +76,24 @@ export abstract class PreviewableCommand extends HoldfastCommand {
             return preview && { ...preview, after: await withoutNode(preview.now, node) };
           });
     for (const warning of warnings) this.logToStderr(`warning: ${warning}`);
+  }
+
+  /**
+   * Checks what an operation that is not a configuration change would cost the databases.
+   * @param simulate returns the cluster state after the operation
+   * @throws HoldfastError CONSENT_REQUIRED
+   */
+  protected async checkCosts(
+    flags: PreviewFlags & { readonly accept?: readonly CostKind[] | undefined },
+    simulate: (now: ClusterInformation) => Promise<ClusterInformation> | ClusterInformation,
+  ): Promise<void> {
+    if (this.fileOf(flags)) return;
+    const client = this.client(flags);
+    const { resources } = await client.status();
+    if (!resources.some(({ agent }) => /^ocf:holdfast:(postgres|mariadb|mysql)$/.test(agent))) return;
+    const { now } = (await this.predict(flags, () => previewChange(client))) ?? {};
+    const costs = now ? await costsOfPreview(client, { now, after: await simulate(now) }) : [];
+    for (const line of requireConsent(costs, flags.accept ?? [])) this.logToStderr(`warning: ${line}`);
   }
 
   /**

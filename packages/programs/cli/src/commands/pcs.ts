@@ -29,7 +29,7 @@ import {
   useLocalAgents,
 } from '@holdfast/crmsh-pcs';
 import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
-import { HoldfastError, shortHostName } from '@holdfast/model';
+import { COST_KINDS, HoldfastError, shortHostName } from '@holdfast/model';
 import { nodeNumber } from '@holdfast/pacemaker-tools';
 import type { PreviewStep } from '@holdfast/what-if';
 import { startNodes, stopNodes } from '../cluster/start-and-stop.ts';
@@ -76,8 +76,11 @@ export class Pcs extends EditCommand {
       return this.#edit(flags, translation, wait === undefined ? undefined : (waitMs ?? DEFAULT_WAIT_MS));
     }
     const control = { client: this.client(flags), waitMs, log: (line: string) => this.printLines(line) };
+    const consent = flags.force && !flags.accept ? [`--accept=${COST_KINDS.join()}`] : [];
     if (translation.action === 'stop')
-      return stopNodes(translation, control, (argv) => this.#runCommand(own, { id: 'cluster:stop', argv }));
+      return stopNodes(translation, control, (argv) =>
+        this.#runCommand(own, { id: 'cluster:stop', argv: [...argv, ...consent] }),
+      );
     if (flags['dry-run']) throw usageError('"pcs cluster start" does not accept --dry-run');
     return startNodes(translation, control);
   }
@@ -211,12 +214,15 @@ export class Pcs extends EditCommand {
     return nodes;
   }
 
-  /** In pcs, `--force` is the consent to a deletion. */
+  /** In pcs, `--force` is the consent to a deletion, and to what a change costs a database. */
   protected override commitOptions(
     flags: ChangeFlags,
     isIntended?: (step: PreviewStep) => boolean,
   ): CommitOptions {
-    return { ...super.commitOptions(flags, isIntended), ...(flags.force ? { allowDeletion: true } : {}) };
+    return {
+      ...super.commitOptions(flags, isIntended),
+      ...(flags.force ? { allowDeletion: true, accept: COST_KINDS } : {}),
+    };
   }
 
   protected override client(flags: ChangeFlags): ControlClient {

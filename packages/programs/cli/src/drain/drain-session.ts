@@ -23,13 +23,20 @@ export class DrainSession {
   readonly #client: Pick<ControlClient, 'drain'>;
   readonly #timeoutMs: number;
   readonly #log: (line: string) => void;
+  readonly #accept: DrainRequest['accept'];
   #lastLine = '';
   #hasConnected = false;
 
-  constructor(client: Pick<ControlClient, 'drain'>, timeoutMs: number, log: (line: string) => void) {
+  constructor(
+    client: Pick<ControlClient, 'drain'>,
+    timeoutMs: number,
+    log: (line: string) => void,
+    accept?: DrainRequest['accept'],
+  ) {
     this.#client = client;
     this.#timeoutMs = timeoutMs;
     this.#log = log;
+    this.#accept = accept;
   }
 
   /** Waits until the command may run, or until the signal aborts. @throws HoldfastError DRAIN_FAILED, TIMEOUT */
@@ -93,6 +100,7 @@ export class DrainSession {
       step,
       id: this.#id,
       timeoutMs: this.#timeoutMs,
+      ...(this.#accept && { accept: this.#accept }),
       ...(problem === undefined ? {} : { problem }),
     };
     try {

@@ -89,7 +89,13 @@ export async function openSession(
           ? consentFor({ ask: false, yes: false, confirm: options.confirm })
           : undefined;
       const deletion = deletionConsent(force || !asks || file !== undefined, options.confirm);
-      return commitDraft(client, base, draft, { force, ...deletion, ...(consent ? { consent } : {}) });
+      const costs = force || isFile === true || file !== undefined ? {} : { accept: [] };
+      return commitDraft(client, base, draft, {
+        force,
+        ...deletion,
+        ...costs,
+        ...(consent ? { consent } : {}),
+      });
     },
     agents: (configuration) => agentFindings(agentSource, configuration),
     advice: (agent) => advisedActions(agentSource, agent),

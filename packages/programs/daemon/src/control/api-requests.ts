@@ -1,5 +1,5 @@
 import { DLM_BATCH } from '@holdfast/dlm';
-import { HoldfastError, LIMITS, type TicketChange } from '@holdfast/model';
+import { COST_KINDS, HoldfastError, LIMITS, type TicketChange } from '@holdfast/model';
 import { type ApiRequest, CONTROL_PATHS, DRAIN_STEPS, MAX_DRAIN_TIMEOUT_MS } from '@holdfast/protocol';
 import type { RequestFields } from './request-fields.ts';
 
@@ -74,6 +74,7 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
     id: fields.text('id'),
     timeoutMs: fields.count('timeoutMs', 1_800_000, MAX_DRAIN_TIMEOUT_MS),
     ...fields.optionalText('problem'),
+    ...fields.optionalChoices('accept', COST_KINDS),
     origin: fields.text('origin'),
   }),
   [CONTROL_PATHS.fence]: (fields) => ({

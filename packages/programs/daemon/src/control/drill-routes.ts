@@ -1,4 +1,5 @@
 import { type DrillCoordinator, parseDrillSpec } from '@holdfast/drills';
+import { COST_KINDS } from '@holdfast/model';
 import { type Author, CONTROL_PATHS } from '@holdfast/protocol';
 import type { ControlHandler } from './control-server.ts';
 import type { PeerIdentity } from './peer-identity.ts';
@@ -16,7 +17,12 @@ export function drillRoutes(
         kind: fields.text('kind'),
         probe: fields.text('probe'),
       });
-      const request = { ...spec, ...fields.optionalText('when'), ...fields.optionalText('zone') };
+      const request = {
+        ...spec,
+        ...fields.optionalText('when'),
+        ...fields.optionalText('zone'),
+        ...fields.optionalChoices('accept', COST_KINDS),
+      };
       const by = await authorOf(peer, fields.text('origin'));
       const value = await drills().submit(request, by);
       // Cancel the drill if the client disconnected during preparation, since the client has no id with which to stop

@@ -57,6 +57,16 @@ export class RequestFields {
     return this.read(name, oneOf(...choices), `one of ${choices.join(', ')}`);
   }
 
+  /** Reads an optional list of choices, as an object to spread. */
+  optionalChoices<K extends string, T extends string>(
+    name: K,
+    choices: readonly T[],
+  ): { readonly [P in K]?: readonly T[] } {
+    if ((this.value(name) ?? null) === null) return {};
+    const chosen = this.read(name, list(oneOf(...choices), 1000), `a list of ${choices.join(', ')}`);
+    return { [name]: chosen } as { readonly [P in K]?: readonly T[] };
+  }
+
   list(name: string, most: number): readonly unknown[] {
     return this.read(name, list(codec.anything, most), `a list of at most ${most} items`);
   }

@@ -107,7 +107,7 @@ async function commit(client: ControlClient, { base, text }: Edit, options: Comm
     const tried = draftOf(blind);
     await requirePermission(client, before, tried.result(before));
     const draft = stringsIn(blind).join('\n') === words ? tried : draftOf(typed);
-    const result = await commitDraft(client, revisioned, draft, options);
+    const result = await commitDraft(client, revisioned, draft, { ...options, accept: [] });
     return { result, before, after: draft.result(before), redact };
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;

@@ -11,6 +11,7 @@ import { ConfigurationFacts, HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { expectLeaveConfirmation, expectStopConfirmation } from '../../cluster/stop-confirmation.ts';
 import { type ShutdownOutcome, waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
+import { acceptFlag } from '../../command/accept-flag.ts';
 import { durationFlagOr, waitFlag } from '../../command/duration-flag.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
@@ -23,6 +24,7 @@ export class ClusterStop extends PreviewableCommand {
   static override examples = ['<%= config.bin %> cluster stop', '<%= config.bin %> cluster stop --all'];
   static override flags = {
     all: Flags.boolean({ description: 'Stop all resources and the daemons of all nodes', default: false }),
+    accept: acceptFlag(),
     within: durationFlagOr('1min', 'Time allowed for resources to move off this node'),
     wait: waitFlag('Wait until the daemon on this node has exited (default: 1h with --all)'),
   };
@@ -36,6 +38,8 @@ export class ClusterStop extends PreviewableCommand {
     const unmanaged = resources.filter(
       ({ managed, blocked, nodes }) => !managed && !blocked && nodes.length > 0,
     );
+    // Without a leader nothing is promoted, and the daemon must still be able to stop.
+    if (!flags.all && leader !== null) await this.checkCosts(flags, (now) => afterShutdown(now, answeredBy));
     if (!flags.all) await this.warnAboutNodeLoss(flags, answeredBy, 'left');
     const proceeds = await this.previewOrConfirm(flags, (now) =>
       flags.all ? withEverythingStopped(now) : afterShutdown(now, answeredBy),

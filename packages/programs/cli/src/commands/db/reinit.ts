@@ -1,6 +1,7 @@
 import { reinitReplica } from '@holdfast/admin';
 import { obstacleText, rehearse } from '@holdfast/model';
 import { Args } from '@oclif/core';
+import { acceptFlag } from '../../command/accept-flag.ts';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 
 export class DbReinit extends DatabaseCommand {
@@ -13,7 +14,7 @@ export class DbReinit extends DatabaseCommand {
     node: Args.string({ description: 'Node of the replica', required: true }),
     id: DATABASE_ARGUMENT,
   };
-  static override flags = databaseFlags('1h');
+  static override flags = { ...databaseFlags('1h'), accept: acceptFlag() };
 
   override async run(): Promise<{ node: string }> {
     const { args, flags } = await this.parse(DbReinit);
@@ -32,6 +33,7 @@ export class DbReinit extends DatabaseCommand {
             (hasFailed || now.nodes.includes(node) ? undefined : `it is not running on ${node}`)
           );
         });
+        await procedure.requireConsent(state, { absent: [node] });
         if (flags['dry-run']) return this.printLines(`would copy the data of ${state.primary} to ${node}`);
         await reinitReplica(procedure, state, node);
       },

@@ -1,5 +1,6 @@
 import { requireSwitchover, switchOver, switchoverCosts } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
+import { acceptFlag } from '../../command/accept-flag.ts';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 
 export class DbSwitchover extends DatabaseCommand {
@@ -15,6 +16,7 @@ export class DbSwitchover extends DatabaseCommand {
       description: 'Node of the new primary (default: the best replica)',
     }),
     ...databaseFlags('2min'),
+    accept: acceptFlag(),
   };
 
   override async run(): Promise<{ primary: string }> {
@@ -32,6 +34,7 @@ export class DbSwitchover extends DatabaseCommand {
           procedure,
           flags.to,
         );
+        await procedure.requireConsent(state, { demotes: true, successor: plan.to });
         if (flags['dry-run'])
           return this.printLines(
             `would switch over from ${plan.from} to ${plan.to}`,

@@ -6,11 +6,18 @@ import {
   reportsOf,
   withoutNode,
 } from '@holdfast/admin';
-import { type ControlClient, DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
+import {
+  type ControlClient,
+  DRILL_KINDS,
+  type DrillAnswer,
+  type DrillReport,
+  type ResourceReport,
+} from '@holdfast/client';
 import { banNode, ConfigurationDraft } from '@holdfast/formats';
-import { changeToJson, diffConfigurations, EXIT, HoldfastError } from '@holdfast/model';
+import { type Configuration, changeToJson, diffConfigurations, EXIT, HoldfastError } from '@holdfast/model';
 import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Args, Flags } from '@oclif/core';
+import { acceptFlag } from '../../command/accept-flag.ts';
 import { consentFor } from '../../command/confirmation.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 import { clockText, reportLines } from '../../drill/drill-reports.ts';
@@ -55,6 +62,7 @@ export class Drill extends PreviewableCommand {
         'Check that this shell command exits with 0 within a second; it runs as root on another node',
       exclusive: ['address', 'url'],
     }),
+    accept: acceptFlag(),
     when: Flags.string({
       helpValue: 'SCHEDULE',
       description:
@@ -73,6 +81,19 @@ export class Drill extends PreviewableCommand {
     const { resource } = args;
     const client = this.client(flags);
     const kind = DRILL_KINDS.find((each) => each === flags.kind) ?? 'move';
+    // The daemon checks again when the drill begins, but only with the agents' last reports.
+    if (flags.when === undefined) {
+      const reports = reportsOf(await client.status(), resource);
+      const node = drillNodeOf(reports);
+      // A killed resource may restart in place, but a primary loses its local data either way.
+      const isPromoted = reports.flatMap(instancesOf).some(({ role }) => role === 'Promoted');
+      if (node !== undefined && (kind !== 'kill' || isPromoted))
+        await this.checkCosts(flags, (now) =>
+          kind === 'node'
+            ? withoutNode(now, node)
+            : { ...now, configuration: withBan(now.configuration, reports, node) },
+        );
+    }
     if (kind === 'node' && flags.when === undefined) {
       const currentNode = async () => drillNodeOf(reportsOf(await client.status(), resource));
       const node = await currentNode();
@@ -98,6 +119,7 @@ export class Drill extends PreviewableCommand {
       resource,
       kind,
       probe: flags.address ?? flags.url ?? command ?? 'monitor',
+      ...(flags.accept && { accept: flags.accept }),
       ...(flags.when === undefined ? {} : { when: flags.when }),
       ...(flags.zone === undefined ? {} : { zone: flags.zone }),
     });
@@ -129,17 +151,27 @@ async function planMove(client: ControlClient, resource: string): Promise<Transi
   const reports = reportsOf(await client.status(), resource);
   const node = drillNodeOf(reports);
   if (node === undefined) refuse(`${resource} is not running`);
-  const isPromoted = reports.flatMap(instancesOf).some(({ role }) => role === 'Promoted');
   const { configuration } = await fetchConfiguration(client);
-  const draft = new ConfigurationDraft(configuration);
-  banNode(draft, reports[0]?.parents[0] ?? resource, { node, ...(isPromoted ? { role: 'Promoted' } : {}) });
   const plan = await planChange(
     client,
-    changeToJson(diffConfigurations(configuration, draft.configuration())),
+    changeToJson(diffConfigurations(configuration, withBan(configuration, reports, node))),
   );
   const steps = plan?.steps.filter(({ hurts }) => hurts) ?? [];
   if (steps.length > 0) refuse(`some resources would not recover: ${previewLines({ steps }).join('; ')}`);
   return plan;
+}
+
+/** Returns the configuration in which a resource, or its promoted role, must leave a node. */
+function withBan(
+  configuration: Configuration,
+  reports: readonly ResourceReport[],
+  node: string,
+): Configuration {
+  const isPromoted = reports.flatMap(instancesOf).some(({ role }) => role === 'Promoted');
+  const [top = ''] = reports.flatMap(({ id, parents }) => [...parents, id]);
+  const draft = new ConfigurationDraft(configuration);
+  banNode(draft, top, { node, ...(isPromoted ? { role: 'Promoted' } : {}) });
+  return draft.configuration();
 }
 
 function refuse(problem: string): never {

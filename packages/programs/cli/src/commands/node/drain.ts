@@ -3,6 +3,7 @@ import type { ControlClient, DrainAnswer } from '@holdfast/client';
 import { setNodeSwitch } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
+import { acceptFlag } from '../../command/accept-flag.ts';
 import { durationFlagOr, SECOND_TO_WEEK } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { DrainSession } from '../../drain/drain-session.ts';
@@ -16,7 +17,8 @@ export class NodeDrain extends HoldfastCommand {
     'Waits for a cluster-wide lock and until the local node can be spared, moves its resources away, and runs the ' +
     'command. The lock is released when the node is back in service and its replicas have caught up. If the command ' +
     'reboots the host, the cluster completes the drain. After a failure, no node is drained until you use --clear.';
-  static override usage = 'node drain [--within DURATION] [--reboots] -- COMMAND [ARGUMENT]...';
+  static override usage =
+    'node drain [--within DURATION] [--reboots] [--accept COST,...] -- COMMAND [ARGUMENT]...';
   static override examples = [
     '<%= config.bin %> node drain -- systemctl reboot',
     '<%= config.bin %> node drain --within 1h -- apt-get -y dist-upgrade',
@@ -33,6 +35,7 @@ export class NodeDrain extends HoldfastCommand {
       description: 'Keep the lock until the host has rebooted, even if systemd knows of no pending reboot',
       default: false,
     }),
+    accept: acceptFlag(),
     clear: Flags.boolean({
       description:
         "Cancel a drain before its command starts, or end a failed drain or the local node's wait for a reboot",
@@ -55,7 +58,7 @@ export class NodeDrain extends HoldfastCommand {
     // Progress may have nowhere to go once a shutdown has closed the terminal.
     process.stderr.on('error', () => undefined);
     await pullImagesElsewhere(client, log);
-    const session = new DrainSession(client, flags.within, log);
+    const session = new DrainSession(client, flags.within, log, flags.accept);
     return { state: await runDrain(session, { program, args, reboots: flags.reboots, log }) };
   }
 

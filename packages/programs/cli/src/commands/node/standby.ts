@@ -7,7 +7,7 @@ import {
   waitForGuests,
 } from '@holdfast/admin';
 import { ConfigurationDraft, findInBlocks, setNodeAttribute, setNodeSwitch } from '@holdfast/formats';
-import { isTrue } from '@holdfast/model';
+import { type ClusterInformation, isTrue } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';
@@ -65,11 +65,13 @@ export class NodeStandby extends NodeEditCommand {
       for (const warning of await lastInstanceWarnings(this.client(flags), nodes))
         this.logToStderr(`warning: ${warning}`);
     if (flags['until-reboot'] && !flags['dry-run']) {
-      await this.previewOrConfirm(flags, (now) => {
+      const simulate = (now: ClusterInformation): ClusterInformation => {
         const draft = new ConfigurationDraft(now.configuration);
         standBy(draft);
         return { ...now, configuration: draft.configuration() };
-      });
+      };
+      await this.checkCosts(flags, simulate);
+      await this.previewOrConfirm(flags, simulate);
       const log = (line: string): void => this.logToStderr(line);
       const warnings =
         flags.force || this.fileOf(flags) ? [] : await pullImagesFor(this.client(flags), standBy, log);

@@ -1,0 +1,111 @@
+// @module-tag soak
+
+import { expect, test } from 'vitest';
+import type { Machine } from '../../harness/namespaces/machine.ts';
+import { until } from '../../harness/timing.ts';
+import { describeCommands, POSTGRES } from './fixtures/commands-suite.ts';
+import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
+
+const database: typeof holdfastPostgres = {
+  ...holdfastPostgres,
+  configuration: holdfastPostgres.configuration.replace('params ', 'params synchronous=strict '),
+  prepare: async (cluster) => {
+    await holdfastPostgres.prepare(cluster);
+    await cluster.machine('m1').script('echo "wal_level = logical" >> /srv/pg/data/postgresql.conf');
+  },
+};
+
+describeCommands({ ...POSTGRES, database }, ({ databases, run, awaitHealthy }) => {
+  const sql = async (machine: Machine, statement: string, name = 'postgres') =>
+    (await machine.exec(...database.client(), '-c', `\\c ${name}`, '-c', statement)).trim();
+  const expectRefusal = async (machine: Machine, command: string, cause: RegExp) => {
+    const output = await run(machine, command);
+    expect(output, command).toMatch(cause);
+    expect(output, command).toMatch(/--accept .*exit [1-9]/s);
+  };
+  const expectDone = async (machine: Machine, command: string) =>
+    expect(await run(machine, command), command).toMatch(/exit 0\s*$/);
+  const drain = (machine: Machine, flags = '') => run(machine, `node drain ${flags} -- true`);
+
+  test('no planned change of the primary empties an unlogged table without consent', async () => {
+    const { primary, other } = await awaitHealthy();
+    await sql(primary, 'create database shop');
+    await sql(primary, 'create unlogged table carts as select generate_series(1, 1000) id', 'shop');
+    for (const command of [
+      'db switchover',
+      'db switchover --dry-run',
+      `node standby ${primary.name}`,
+      `node standby ${primary.name} --until-reboot`,
+      `node standby ${primary.name} --dry-run`,
+      `resource ban pgs ${primary.name}`,
+      `resource move vip ${other.name}`,
+      'resource demote pgs',
+      'drill pg --dry-run',
+      'drill pg',
+      'drill pg --kind kill',
+      'drill pg --kind node --yes',
+      'node drain -- true',
+      'cluster stop',
+      `pcs node standby ${primary.name}`,
+      `crm node standby ${primary.name}`,
+    ])
+      await expectRefusal(primary, command, /shop\.public\.carts/);
+    for (const command of [
+      `pcs node standby ${primary.name}`,
+      `crm node standby ${primary.name}`,
+      `crm configure location away pgs -inf: ${primary.name}`,
+      'cluster stop',
+      'drill pg',
+    ])
+      expect(await run(primary, `${command} --accept unlogged-tables --dry-run`), command).toMatch(
+        /carts.*exit 0/s,
+      );
+    expect(await primary.holdfast('configure show')).not.toMatch(/cli-|standby=/);
+    expect(await run(primary, 'db restart')).toMatch(/without a switchover.*carts.*exit 0/s);
+    expect(await sql(primary, 'select count(*) from carts', 'shop')).toBe('1000');
+  });
+
+  test('an unlogged table without rows needs no consent', async () => {
+    const { primary } = await awaitHealthy();
+    await sql(primary, 'delete from carts', 'shop');
+    await expectDone(primary, 'db switchover --dry-run');
+  });
+
+  test('a logical slot and a setting of ALTER SYSTEM each need their own consent', async () => {
+    const { primary, replica, other } = await awaitHealthy();
+    await sql(primary, "select pg_create_logical_replication_slot('feed', 'pgoutput')");
+    for (const each of [primary, other]) await sql(each, "alter system set statement_timeout = '7min'");
+    const toReplica = `db switchover --to ${replica.name} --accept logical-slots`;
+    await expectRefusal(primary, toReplica, /statement_timeout/);
+    await expectRefusal(primary, `db switchover --to ${other.name}`, /feed/);
+    await until('a warning', 60_000, async () => /statement_timeout/.test(await run(primary, 'db status')));
+    await sql(replica, "alter system set statement_timeout = '7min'");
+    expect(await run(primary, toReplica)).toMatch(/feed.*exit 0/s);
+    await awaitHealthy();
+    await sql(primary, "select pg_drop_replication_slot('feed')");
+  });
+
+  test('a drain goes on if the resource declares the data disposable', async () => {
+    const { primary } = await awaitHealthy();
+    await sql(primary, 'insert into carts values (1)', 'shop');
+    await expectDone(primary, 'resource param pg set disposable unlogged-tables');
+    expect(await drain(primary)).toMatch(/back in service.*exit 0/s);
+    expect(await databases.promoted()).not.toBe(primary.name);
+  });
+
+  test('only the last replica needs consent to leave, because writes then wait', async () => {
+    const { primary, replica, other } = await awaitHealthy();
+    await expectDone(primary, `node standby ${other.name}`);
+    const cause = /writes.*wait.*holdfast resource param pg set synchronous on/s;
+    await expectRefusal(primary, `node standby ${replica.name}`, cause);
+    await expectRefusal(primary, `node standby ${primary.name}`, cause);
+    await until('the stop of a replica', 60_000, async () => !(await databases.roles()).has(other.name));
+    await expectRefusal(primary, `db reinit ${replica.name}`, cause);
+    await expectRefusal(primary, 'db restart', cause);
+    await expectRefusal(replica, 'node drain -- true', cause);
+    expect(await drain(replica, '--accept waiting-writes')).toMatch(/back in service.*exit 0/s);
+    await expectDone(primary, 'resource stop pgs --dry-run');
+    await expectDone(primary, 'resource param pg set synchronous on');
+    await expectDone(primary, `node standby ${replica.name}`);
+  });
+});
