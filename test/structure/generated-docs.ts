@@ -179,6 +179,7 @@ The others, such as \`ticket\` and \`cluster remove\`, accept only the flags tha
 - \`--ask\`: For scripts. Refuse a change that fences a node or stops a resource for longer than a restart, unless \`--yes\` is given. On a
   terminal the command always asks for confirmation of such a change, except for the resources named in \`resource stop\`.
 - \`--yes\`: Do not ask for that confirmation.
+- \`--accept COST,...\`: For configuration changes. [Consent](databases.md#consent-to-planned-work) to what the change costs a database.
 - \`--force\`: For configuration changes. Turn the errors of agent validation, such as an unknown parameter, into warnings.
 - \`--wait [DURATION]\`: Wait for the result, by default for 10 minutes. The command exits with 1 as soon as the result has become
   impossible, and with 124 when the time is over. \`--no-wait\` keeps a command from waiting.
