@@ -94,7 +94,12 @@ export async function reconcileStandby(
   // Do not update scores in a notification: that would abort the transition before the virtual IP moves.
   await reportStandby(context, { view, facts, primary, trouble, isScored: promoted === undefined });
   if (hasDiverged) return 'rewind';
-  noteArchiveEnd(context, facts, view.primary);
+  try {
+    noteArchiveEnd(context, facts, view.primary);
+  } catch (error) {
+    // On a full disk, the slots must still be maintained.
+    context.log('warn', `cannot note the end of the WAL archive: ${(error as Error).message}`);
+  }
   if (promoted === undefined) await maintainSlots(context, view, facts);
   return isStuck && refusal === undefined && (await hasRemovedWal(context, connection, facts))
     ? 'renew'

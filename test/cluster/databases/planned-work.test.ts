@@ -85,6 +85,15 @@ describeCommands({ ...POSTGRES, database }, ({ databases, run, awaitHealthy }) =
     await sql(primary, "select pg_drop_replication_slot('feed')");
   });
 
+  test('a drill with consent is carried out', async () => {
+    const { primary } = await awaitHealthy();
+    await sql(primary, 'insert into carts values (1)', 'shop');
+    await until('the report', 60_000, async () => /carts/.test(await primary.holdfast('db status --json')));
+    const request = primary.client.drill({ resource: 'pg', kind: 'move', probe: 'monitor' });
+    await expect(request).rejects.toMatchObject({ code: 'CONSENT_REQUIRED' });
+    expect(await run(primary, 'drill pg --accept unlogged-tables')).toMatch(/carts.*checking availability/s);
+  });
+
   test('a drain goes on if the resource declares the data disposable', async () => {
     const { primary } = await awaitHealthy();
     await sql(primary, 'insert into carts values (1)', 'shop');

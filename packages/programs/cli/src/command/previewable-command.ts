@@ -7,7 +7,7 @@ import {
   requireConsent,
   withoutNode,
 } from '@holdfast/admin';
-import { listed } from '@holdfast/client';
+import { listed, type StatusReport } from '@holdfast/client';
 import type { ClusterInformation, CostKind, RevisionedConfiguration } from '@holdfast/model';
 import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
@@ -85,11 +85,11 @@ export abstract class PreviewableCommand extends HoldfastCommand {
    */
   protected async checkCosts(
     flags: PreviewFlags & { readonly accept?: readonly CostKind[] | undefined },
+    { resources }: Pick<StatusReport, 'resources'>,
     simulate: (now: ClusterInformation) => Promise<ClusterInformation> | ClusterInformation,
   ): Promise<void> {
     if (this.fileOf(flags)) return;
     const client = this.client(flags);
-    const { resources } = await client.status();
     if (!resources.some(({ agent }) => /^ocf:holdfast:(postgres|mariadb|mysql)$/.test(agent))) return;
     const { now } = (await this.predict(flags, () => previewChange(client))) ?? {};
     const costs = now ? await costsOfPreview(client, { now, after: await simulate(now) }) : [];

@@ -39,7 +39,8 @@ export class ClusterStop extends PreviewableCommand {
       ({ managed, blocked, nodes }) => !managed && !blocked && nodes.length > 0,
     );
     // Without a leader nothing is promoted, and the daemon must still be able to stop.
-    if (!flags.all && leader !== null) await this.checkCosts(flags, (now) => afterShutdown(now, answeredBy));
+    if (!flags.all && leader !== null)
+      await this.checkCosts(flags, { resources }, (now) => afterShutdown(now, answeredBy));
     if (!flags.all) await this.warnAboutNodeLoss(flags, answeredBy, 'left');
     const proceeds = await this.previewOrConfirm(flags, (now) =>
       flags.all ? withEverythingStopped(now) : afterShutdown(now, answeredBy),

@@ -82,21 +82,22 @@ export class Drill extends PreviewableCommand {
     const client = this.client(flags);
     const kind = DRILL_KINDS.find((each) => each === flags.kind) ?? 'move';
     // The daemon checks again when the drill begins, but only with the agents' last reports.
-    if (flags.when === undefined) {
-      const reports = reportsOf(await client.status(), resource);
+    const status = flags.when === undefined ? await client.status() : undefined;
+    if (status) {
+      const reports = reportsOf(status, resource);
       const node = drillNodeOf(reports);
       // A killed resource may restart in place, but a primary loses its local data either way.
       const isPromoted = reports.flatMap(instancesOf).some(({ role }) => role === 'Promoted');
       if (node !== undefined && (kind !== 'kill' || isPromoted))
-        await this.checkCosts(flags, (now) =>
+        await this.checkCosts(flags, status, (now) =>
           kind === 'node'
             ? withoutNode(now, node)
             : { ...now, configuration: withBan(now.configuration, reports, node) },
         );
     }
-    if (kind === 'node' && flags.when === undefined) {
+    if (kind === 'node' && status) {
       const currentNode = async () => drillNodeOf(reportsOf(await client.status(), resource));
-      const node = await currentNode();
+      const node = drillNodeOf(reportsOf(status, resource));
       if (node === undefined) refuse(`${resource} is not running`);
       const reset = { kind: 'fence', subject: node, to: 'reboot', hurts: true } as const;
       const confirmFlags = { ...flags, ask: true };

@@ -70,7 +70,7 @@ export class NodeStandby extends NodeEditCommand {
         standBy(draft);
         return { ...now, configuration: draft.configuration() };
       };
-      await this.checkCosts(flags, simulate);
+      await this.checkCosts(flags, await this.client(flags).status(), simulate);
       await this.previewOrConfirm(flags, simulate);
       const log = (line: string): void => this.logToStderr(line);
       const warnings =
