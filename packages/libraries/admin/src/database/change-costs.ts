@@ -29,7 +29,10 @@ export async function costsOfStep(
 
 /** Returns what the transitions from one state of the cluster to another would cost its databases. */
 export async function costsOfPreview(client: ControlClient, { now, after }: Preview): Promise<PlannedCost[]> {
-  const databases = reportedDatabases(after).filter(({ reports }) => reports.length > 0);
+  // A node that leaves has no report afterwards.
+  const databases = reportedDatabases({ ...now, configuration: after.configuration }).filter(
+    ({ reports }) => reports.length > 0,
+  );
   if (databases.length === 0) return [];
   const { executionDate, settle } = await import('@holdfast/what-if');
   const nowSeconds = executionDate(now) ?? 0;
