@@ -86,7 +86,7 @@ describe.skipIf(!isRoot)('a new database', { timeout: 120_000 }, () => {
 
   test.each(['\n', '\r'])('a password with %j is not written to .pgpass', async (character) => {
     const parameters = { ...context.parameters, replication_password: `one${character}two` };
-    const own: Context = new AgentContext({
+    const own = new AgentContext<typeof PARAMETERS>({
       parameters,
       operation: 'setup',
       environment: {},
