@@ -255,7 +255,9 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     await sql(primary, 'create table app.resumed (a int)');
     await primary.holdfast(`node standby ${first.name}`);
     await prints(primary, 'db status', 'safe to lose: no');
-    expect(await primary.holdfast(`node standby ${second.name} 2>&1`)).toContain('synchronous=strict');
+    expect(await primary.holdfast(`node standby ${second.name} --accept waiting-writes 2>&1`)).toContain(
+      'synchronous=strict',
+    );
     await prints(primary, 'status', 'too few healthy replicas');
     await until('a primary alone', 60_000, async () => (await statusOf('clients')) === '0');
     const timesOff = await statusOf('no_times');

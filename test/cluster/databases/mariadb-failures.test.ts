@@ -78,7 +78,8 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
       await cluster.machine(anybody).holdfast(`resource param db set synchronous ${synchronous}`);
       await pause(3000);
       const promoted = await databases.ready();
-      for (const name of others(promoted)) await cluster.machine(promoted).holdfast(`node standby ${name}`);
+      for (const name of others(promoted))
+        await cluster.machine(promoted).holdfast(`node standby ${name} --accept waiting-writes`);
       await pause(5000);
       const wrote = await sql(promoted, 'insert into old.kept values (9)').then(
         () => true,
