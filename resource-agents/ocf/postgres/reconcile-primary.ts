@@ -16,6 +16,7 @@ import {
 import { pgdataFullReason } from './data-files.ts';
 import { freeConnections } from './free-connections.ts';
 import { hangingCommits } from './hanging-commits.ts';
+import { archiveInheritedWal } from './inherited-wal.ts';
 import { recordLagLimit } from './lag-limit.ts';
 import { maintainSlots } from './maintain-slots.ts';
 import { outsideStandbys } from './outside-standbys.ts';
@@ -90,6 +91,7 @@ export async function reconcilePrimary(
   if (context.operation !== 'monitor') return;
   clearRestoreMark(context);
   await freeConnections(context, view, facts);
+  await archiveInheritedWal(context, view, facts);
   await maintainSlots(context, view, facts);
   await checkpointForRewind(context, view, facts);
   if (wantsCheckpoint(facts))

@@ -37,7 +37,7 @@ export interface DatabaseHealth {
   readonly withoutPrimary: ReadonlySet<string>;
 }
 
-const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
+export const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
 const ONE_COPY = 'it has one copy, and commits do not wait until its first replica follows';
 
 /** Derives the state of the databases from their agents' replication records and reports (rule 23). */
