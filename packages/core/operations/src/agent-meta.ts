@@ -4,9 +4,7 @@ import {
   type GraphAction,
   isOwnAddressAgent,
   isOwnDatabaseAgent,
-  isRedisAgent,
   ownershipSubject,
-  redisMeta,
   skippedEntriesMeta,
 } from '@holdfast/model';
 import { declaredMeta } from './declared-meta.ts';
@@ -34,8 +32,6 @@ export function currentMeta(
   const declared = declaredMeta(resource, { configuration, featureLevel });
   if (declared) return declared;
   if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
-  if (isRedisAgent(resource))
-    return redisMeta(configuration.configuration, ownershipSubject(resource.id).resource);
   if (!isOwnDatabaseAgent(resource)) return undefined;
   return { CRM_meta_tolerance: String(timing.toleranceMs), CRM_meta_feature_level: String(featureLevel) };
 }

@@ -1,6 +1,8 @@
 import type { ReplicatedState } from '@holdfast/cluster-state';
 import {
+  CACHE_ONLY,
   type GraphAction,
+  isRedisAgent,
   NODE_LOCAL,
   ownershipSubject,
   resourceValues,
@@ -10,27 +12,27 @@ import {
 type ActionResource = NonNullable<GraphAction['resource']>;
 
 /**
- * Returns what the checks of a disk and the record of a timer depend on: one meta attribute, of which the policy engine
- * passes on none, and the feature level.
+ * Returns what the checks of a resource's data and the record of a timer depend on: some meta attributes, of which the
+ * policy engine passes on none, and the feature level.
  */
 export function declaredMeta(
   resource: ActionResource,
   { configuration, featureLevel }: Pick<ReplicatedState, 'configuration' | 'featureLevel'>,
 ): Record<string, string> | undefined {
-  const name = attributeOf(resource);
-  if (name === undefined) return undefined;
-  const value = resourceValues(configuration.configuration, 'meta')(
-    ownershipSubject(resource.id).resource,
-    name,
-  );
-  return {
-    CRM_meta_feature_level: String(featureLevel),
-    ...(value !== undefined && { [`CRM_meta_${name.replaceAll('-', '_')}`]: value }),
-  };
+  const names = attributesOf(resource);
+  if (names.length === 0) return undefined;
+  const meta = resourceValues(configuration.configuration, 'meta');
+  const declared = names.flatMap((name) => {
+    const value = meta(ownershipSubject(resource.id).resource, name);
+    return value === undefined ? [] : [[`CRM_meta_${name.replaceAll('-', '_')}`, value]];
+  });
+  return { CRM_meta_feature_level: String(featureLevel), ...Object.fromEntries(declared) };
 }
 
-function attributeOf({ provider, type = '' }: ActionResource): string | undefined {
-  if (provider === 'holdfast' && type === 'filesystem') return NODE_LOCAL;
-  if (provider === 'linbit' && type === 'drbd') return UNFENCED_PROMOTION;
-  return type.endsWith('.timer') ? 'target-role' : undefined;
+function attributesOf(resource: ActionResource): string[] {
+  const { provider, type = '' } = resource;
+  if (provider === 'holdfast' && type === 'filesystem') return [NODE_LOCAL];
+  if (provider === 'linbit' && type === 'drbd') return [UNFENCED_PROMOTION];
+  if (isRedisAgent(resource)) return [CACHE_ONLY, 'migration-threshold'];
+  return type.endsWith('.timer') ? ['target-role'] : [];
 }

@@ -69,7 +69,7 @@ export {
   recordMarks,
   withMarks,
 } from './configuration/record-marks.ts';
-export { CACHE_ONLY, isRedisAgent, isShellTrue, redisMeta } from './configuration/redis.ts';
+export { CACHE_ONLY, isRedisAgent, isShellTrue } from './configuration/redis.ts';
 export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';
 export * from './configuration/resolution.ts';
 export { metaValues, ResolvedResources, resourceValues } from './configuration/resolved-resources.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { CACHE_ONLY, isRedisAgent, isShellTrue, OCF, resourceIdOf } from '@holdfast/model';
+import { CACHE_ONLY, isRedisAgent, isShellTrue, isTrue, OCF, resourceIdOf } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { Invocation, ProcedureContext, ProcedureReport } from '../agents/invocation.ts';
 import { type RedisFiles, readRedisFiles } from './redis-files.ts';
@@ -29,7 +29,7 @@ interface Instance {
 export function withRedisGuard(run: AgentRun, invocation: Invocation): Invocation {
   if (!isRedisAgent(run) || run.intervalMs > 0 || !OPERATIONS.includes(run.operation)) return invocation;
   const isReplicated = Number(metaOf(invocation, 'promoted-max')) > 0;
-  if (!isReplicated || metaOf(invocation, CACHE_ONLY) === 'true') return invocation;
+  if (!isReplicated || isTrue(metaOf(invocation, CACHE_ONLY))) return invocation;
   return { ...invocation, procedure: (context) => new RedisGuard(run, invocation, context).run() };
 }
 

@@ -17,14 +17,6 @@ export function isCacheOnly(configuration: Configuration, id: string): boolean {
   return isTrue(resourceValues(configuration, 'meta')(id, CACHE_ONLY));
 }
 
-/** Returns the meta attributes that the executor's checks of a Redis resource read. */
-export function redisMeta(configuration: Configuration, id: string): Record<string, string> {
-  return {
-    CRM_meta_cache_only: String(isCacheOnly(configuration, id)),
-    CRM_meta_migration_threshold: resourceValues(configuration, 'meta')(id, 'migration-threshold') ?? '',
-  };
-}
-
 /** Returns true for the spellings that shell agents accept as true. */
 export function isShellTrue(value = ''): boolean {
   return /^(yes|true|1|YES|TRUE|True|ja|on|ON)$/.test(value);
