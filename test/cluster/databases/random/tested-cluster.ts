@@ -178,7 +178,8 @@ export class TestedCluster extends DatabaseCluster {
 
   /** Puts nodes in standby one after the other, and waits until their servers have stopped. */
   async takeAway(nodes: readonly Machine[]): Promise<void> {
-    for (const node of nodes) await this.command(node, `node standby ${node.name} --wait 120`);
+    for (const node of nodes)
+      await this.command(node, `node standby ${node.name} --accept waiting-writes --wait 120`);
   }
 
   async bringBack(nodes: readonly Machine[]): Promise<void> {
