@@ -13,10 +13,10 @@ export const PARAMETERS = {
   synchronous: parameter.select(['off', 'on', 'strict'], {
     text: 'Synchronous replication mode',
     longText:
-      'on: a commit is acknowledged once a standby has it; if no standby is streaming, writes continue without ' +
-      'one. strict: writes block while there is no standby. off: commits never wait for a standby, and the ' +
-      'latest commits may be lost if the primary fails.',
-    default: 'on',
+      'strict: a commit is acknowledged once a standby has it, so writes wait while there is none. on: writes ' +
+      'continue on one disk while no standby is streaming. off: commits never wait for a standby, and the ' +
+      'latest commits may be lost if the primary fails. Required with fewer than three data nodes.',
+    default: 'strict',
     reloadable: true,
   }),
   confirmations: parameter.integer({
@@ -47,6 +47,14 @@ export const PARAMETERS = {
       'switch: fail over to a standby; the former primary rejoins as a standby. restart: restart the same ' +
       'server, which is unavailable until crash recovery completes.',
     default: 'switch',
+    reloadable: true,
+  }),
+  disposable: parameter.string({
+    text: 'Data that planned work may lose without consent',
+    longText:
+      'Any of unlogged-tables, logical-slots and settings (those of ALTER SYSTEM), separated by commas. A ' +
+      'switchover, standby or drain that would lose other data of these kinds is refused without --accept.',
+    default: '',
     reloadable: true,
   }),
   hosts: parameter.string({

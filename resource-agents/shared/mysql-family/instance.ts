@@ -6,9 +6,11 @@ import { neverPromotedOf, refreshNeverPromoted } from '../database/never-promote
 import { obstaclesTo } from '../database/rehearsal.ts';
 import { dataEntries, finishSetAside } from '../database/set-aside.ts';
 import { LONG_RECOVERY_MS, toleranceMs } from '../database/slow-servers.ts';
+import { modeOf, noteReplicas } from '../database/synchronous-mode.ts';
 import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
+import { admitReplicas, closeReservedSessions, endLockout, reserveSessions } from './commit-deadlock.ts';
 import { consumeSavedProof, hasProof, saveProofForRestart } from './completeness.ts';
 import { hasDatabase, isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
 import {
@@ -40,7 +42,7 @@ import { drainRelayLog, hasLostPosition, isDraining, readReplicationState } from
 import { updateUser } from './replication-user.ts';
 import { mirrorEvents } from './scheduled-events.ts';
 import { cancelSeeding, continueSeeding, isSeededInTerm, isSeeding, seedingFailure } from './seed-replica.ts';
-import { reconcileSemiSync } from './semi-sync.ts';
+import { countFollowing, reconcileSemiSync } from './semi-sync.ts';
 import {
   hasSpaceToStart,
   isRecovering,
@@ -185,7 +187,9 @@ export class Instance {
         return await readReplicationState(this.sql);
       } catch (error) {
         const isFinal = error instanceof RefusedError || serverProcess(context).find() === undefined;
-        if (isFinal || performance.now() > endMs) throw error;
+        if (isFinal) throw error;
+        if (wasWritable(context) && (await endLockout(context))) return readReplicationState(this.sql);
+        if (performance.now() > endMs) throw error;
         await sleep(RETRY_MS);
       }
     }
@@ -300,6 +304,7 @@ export class Instance {
     clearDeferredStart(this.#context);
     await this.#cancelTransfers();
     await this.#bestEffort(() => this.#applyRelayLog());
+    await closeReservedSessions(this.#context);
     await stopServer(this.#context);
     await this.#withdraw();
   }
@@ -353,15 +358,19 @@ export class Instance {
 
   /** Runs the primary's monitor: publishes its position and maintains semi-synchronous replication. */
   async #reconcilePrimary(state: ReplicationState): Promise<void> {
-    const record = await readRecordFor(this.#context, this.board, state.position, { mayAdopt: false });
+    const found = await readRecordFor(this.#context, this.board, state.position, { mayAdopt: false });
     // Only a promotion creates the record, and replicas acknowledge only while it lists them, so force a restart.
-    if (!record) throw new NeedsRestartError('the server is writable, but there is no replication record');
-    if (record.primary !== this.#context.nodeName) {
+    if (!found) throw new NeedsRestartError('the server is writable, but there is no replication record');
+    if (found.primary !== this.#context.nodeName) {
       // The monitor reports `promoted`, so the cluster sees two promoted instances and demotes this one.
       this.#context.log('warn', 'this instance was made writable outside the cluster');
       return;
     }
     const reports = await this.board.reports();
+    const following = countFollowing(this.#context, found, state, reports);
+    const record = await noteReplicas(this.#context, this.board, found, { following, confirmations: 1 });
+    if (!record) return;
+    const mode = modeOf(this.#context, record);
     const hang = await findHangingCommits(this.#context, this.sql, state.gtid);
     const outsiders = await findOutsideReplicas(this.#context, this.sql, state, reports);
     const { clients } = await this.sql.query(
@@ -386,11 +395,13 @@ export class Instance {
     await reconcileSemiSync(
       this.#context,
       this,
-      { ...state, hasOutsideReplica: outsiders.length > 0 },
+      { ...state, mode, hasOutsideReplica: outsiders.length > 0 },
       reports.filter(mayBeListed),
     );
+    await reserveSessions(this.#context);
+    if (mode === 'strict') await admitReplicas(this.#context, state, reports);
     await this.#context.flavor.seeding.serve?.(this.#context);
-    const mayFallBack = this.#context.parameters.synchronous === 'on';
+    const mayFallBack = mode === 'on';
     // A replica that reports this node as its source may be unable to connect.
     const isAlone =
       !reports.some(({ upstream }) => upstream === record.primary) ||

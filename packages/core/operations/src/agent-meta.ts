@@ -4,11 +4,10 @@ import {
   type GraphAction,
   isOwnAddressAgent,
   isOwnDatabaseAgent,
-  isRedisAgent,
   ownershipSubject,
-  redisMeta,
   skippedEntriesMeta,
 } from '@holdfast/model';
+import { declaredMeta } from './declared-meta.ts';
 
 /** Adds the meta attributes that the executor and the address agents read. The policy engine passes on none of them. */
 export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): GraphAction {
@@ -28,10 +27,11 @@ export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): G
 /** Returns the parts of the cluster's state that Holdfast's own agents and checks need in every run, also without a leader. */
 export function currentMeta(
   resource: NonNullable<GraphAction['resource']>,
-  { configuration, timing }: ReplicatedState,
+  { configuration, timing, featureLevel }: ReplicatedState,
 ): Record<string, string> | undefined {
+  const declared = declaredMeta(resource, { configuration, featureLevel });
+  if (declared) return declared;
   if (isOwnAddressAgent(resource)) return skippedEntriesMeta(configuration.configuration, resource.id);
-  if (isRedisAgent(resource))
-    return redisMeta(configuration.configuration, ownershipSubject(resource.id).resource);
-  return isOwnDatabaseAgent(resource) ? { CRM_meta_tolerance: String(timing.toleranceMs) } : undefined;
+  if (!isOwnDatabaseAgent(resource)) return undefined;
+  return { CRM_meta_tolerance: String(timing.toleranceMs), CRM_meta_feature_level: String(featureLevel) };
 }

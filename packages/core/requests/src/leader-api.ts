@@ -29,6 +29,7 @@ import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { guaranteeError } from './guarantee-error.ts';
 import { JoinHandler } from './join-handler.ts';
+import { maskedValueError } from './masked-value-error.ts';
 import { MemberChanges } from './member-changes.ts';
 import { protectedDeletionError } from './protected-deletions.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
@@ -36,6 +37,7 @@ import { sharedDataError } from './shared-data-error.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';
 import { TimingRequests } from './timing-requests.ts';
+import { unchosenModeError } from './unchosen-mode-error.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
 import { VoteRequests } from './vote-requests.ts';
@@ -201,8 +203,10 @@ export class LeaderApi {
       unsafeRecoveryError(this.#context, operations) ??
       unsupportedError(configuration.configuration, operations) ??
       secretReferenceError(request, configuration.configuration, featureLevel) ??
+      maskedValueError(request, configuration.configuration) ??
       guaranteeError(this.#context, request) ??
       sharedDataError(this.#context, request) ??
+      unchosenModeError(this.#context, request) ??
       protectedDeletionError(
         this.#context,
         request,

@@ -48,6 +48,7 @@ export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
 export { describeUnitRisks } from './configuration/unit-risks.ts';
+export { costsOfPreview, requireConsent } from './database/change-costs.ts';
 export { changeShared, pendingSettings, requireShared } from './database/change-shared.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';
 export { createDatabase } from './database/create-database.ts';
@@ -129,6 +130,7 @@ export { incidentListLines, postMortemLines } from './history/format-incidents.t
 export { fetchHistoricalState } from './history/historical-state.ts';
 export { dayBefore, readTime, timeText } from './history/read-time.ts';
 export { statusDifference } from './history/status-difference.ts';
+export { stopRemarksSince } from './history/stop-remarks.ts';
 export { collectSupportBundle } from './history/support-bundle.ts';
 export { type DurationLimits, readDuration } from './read-duration.ts';
 export { DisplayReader } from './reading/display-reader.ts';

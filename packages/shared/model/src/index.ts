@@ -59,6 +59,7 @@ export {
   operationsThatFence,
 } from './configuration/guarantee.ts';
 export * from './configuration/maintenance-timers.ts';
+export * from './configuration/mount-sharing.ts';
 export { FAILOVER_ALTERNATIVES, REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
 export { primitivesOf, resourceParts } from './configuration/primitives-of.ts';
 export {
@@ -68,7 +69,7 @@ export {
   recordMarks,
   withMarks,
 } from './configuration/record-marks.ts';
-export { CACHE_ONLY, isRedisAgent, isShellTrue, redisMeta } from './configuration/redis.ts';
+export { CACHE_ONLY, isRedisAgent, isShellTrue } from './configuration/redis.ts';
 export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';
 export * from './configuration/resolution.ts';
 export { metaValues, ResolvedResources, resourceValues } from './configuration/resolved-resources.ts';
@@ -85,6 +86,7 @@ export {
   skippedEntriesText,
 } from './configuration/skipped-entries.ts';
 export { isStorage } from './configuration/stateful-agents.ts';
+export * from './configuration/timer-records.ts';
 export {
   type BlockById,
   plainValue,
@@ -92,6 +94,7 @@ export {
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';
 export * from './detection-timing.ts';
+export * from './drbd/drbd-fencing.ts';
 export * from './drbd/drbd-output.ts';
 export * from './drbd/drbd-resources.ts';
 export * from './drbd/drbd-state.ts';
@@ -116,6 +119,12 @@ export { catchUpProblem } from './replication/catch-up.ts';
 export * from './replication/checkpoint-request.ts';
 export * from './replication/data-position.ts';
 export * from './replication/inspectable-databases.ts';
+export {
+  dataLeftBehind,
+  disposableKinds,
+  type LocalData,
+} from './replication/local-data.ts';
+export * from './replication/planned-costs.ts';
 export * from './replication/promotion-choice.ts';
 export * from './replication/recorded-position.ts';
 export * from './replication/rehearsal.ts';
@@ -133,6 +142,7 @@ export {
   safeToLose,
 } from './replication/safe-to-lose.ts';
 export * from './replication/shared-configuration.ts';
+export * from './replication/synchronous-mode.ts';
 export { expandSubmatches } from './rules/attribute-expression.ts';
 export { calendarFromEpoch, formatDateText, formatUtc } from './rules/calendar.ts';
 export { addDuration, type CalendarDuration, parseCalendarDuration } from './rules/calendar-duration.ts';
@@ -172,6 +182,7 @@ export {
   dataParameterOf,
   findSharedData,
 } from './validate/find-shared-data.ts';
+export { FILESYSTEM_AGENT_TYPES, findSharedDisks, hasFilesystems } from './validate/find-shared-disks.ts';
 export type { Finding } from './validate/finding.ts';
 export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';
 export { agentsIn, namedAgents } from './validate/named-agents.ts';
@@ -192,6 +203,7 @@ export * from './values/expand-variables.ts';
 export * from './values/instance-id.ts';
 export * from './values/ip-address.ts';
 export * from './values/key-identifier.ts';
+export * from './values/masked-values.ts';
 export * from './values/member-name.ts';
 export * from './values/node-attribute.ts';
 export * from './values/objects-in.ts';

@@ -4,6 +4,7 @@ import type { AgentRun } from '@holdfast/ports';
 import { withRedisGuard } from '../redis/redis-guard.ts';
 import { systemdInvocation } from '../systemd/systemd-invocation.ts';
 import type { AgentLocator } from './agent-locator.ts';
+import { drbdPromotion } from './drbd-promotion.ts';
 import type { Invocation, InvocationHost, NoInvocation } from './invocation.ts';
 
 /** Builds the command line for an agent run without executing it. */
@@ -35,7 +36,9 @@ function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
     };
   }
   const env = ocfEnvironment({ ...run, provider });
-  return withRedisGuard(run, { file, args: [run.operation], env, exitCode: (code) => code });
+  const invocation: Invocation = { file, args: [run.operation], env, exitCode: (code) => code };
+  const procedure = drbdPromotion(run);
+  return procedure ? { ...invocation, procedure } : withRedisGuard(run, invocation);
 }
 
 /** Maps LSB `status` exit codes to OCF codes. Other LSB actions already use the OCF numbers. */

@@ -5,11 +5,12 @@ import { UNIT_DIRECTORY } from './drop-in.ts';
 import { Interruption, SystemctlSession } from './systemctl-session.ts';
 import { explainFailure, explainTimeout } from './unit-failure.ts';
 import { unitName } from './unit-name.ts';
-import { UNIT_OPERATIONS, type UnitOperation, type UnitOutcome } from './unit-operations.ts';
+import type { UnitOperation } from './unit-operation.ts';
+import { UNIT_OPERATIONS, type UnitOutcome } from './unit-operations.ts';
 
 /** Builds the procedure for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
-  const { systemctl, unitDirectory = UNIT_DIRECTORY } = host;
+  const { systemctl, commandDirectory, unitDirectory = UNIT_DIRECTORY } = host;
   if (systemctl === undefined)
     return { rcCode: OCF.notInstalled, reason: 'systemd is not running on this host' };
   const name = unitName(run.type);
@@ -28,7 +29,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
     exitCode: (code) => code,
     procedure: (context) => {
       const session = new SystemctlSession(context);
-      return perform({ run, name, unitDirectory, session, context }, operate, systemctl);
+      return perform({ run, name, unitDirectory, commandDirectory, session, context }, operate, systemctl);
     },
   };
 }
@@ -47,7 +48,10 @@ async function perform(
     else if (!error.report.timedOut) return error.report;
     else return { ...error.report, ...(await explainTimeout(operation, error.report, systemctl)) };
   }
-  const { rcCode, stderr = '', mainPid } = outcome;
-  const explanation = rcCode === OCF.ok ? { stderr } : await explainFailure(operation, outcome, systemctl);
+  const { rcCode, stderr = '', mainPid, remark } = outcome;
+  const explanation =
+    rcCode === OCF.ok
+      ? { stderr, ...(remark && { exitReason: remark }) }
+      : await explainFailure(operation, outcome, systemctl);
   return { code: rcCode, stdout: '', ...explanation, ...(mainPid !== undefined && { mainPid }) };
 }

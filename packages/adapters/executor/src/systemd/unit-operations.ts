@@ -1,13 +1,20 @@
 import { OCF } from '@holdfast/model';
-import type { AgentRun } from '@holdfast/ports';
-import type { ProcedureContext } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { processesOf } from './control-group.ts';
 import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
-import type { SystemctlSession } from './systemctl-session.ts';
+import { KILL_RESERVE_MS, StopLimit } from './stop-limit.ts';
+import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
-import { hasJob, isDown, isEnding, type UnitProperties, unitsIn } from './unit-properties.ts';
+import type { UnitOperation } from './unit-operation.ts';
+import {
+  hasJob,
+  isDown,
+  isEnding,
+  stopTimeoutMsOf,
+  type UnitProperties,
+  unitsIn,
+} from './unit-properties.ts';
 import {
   isStopped,
   leftoversOf,
@@ -20,20 +27,14 @@ import {
 } from './unit-verdict.ts';
 import { isTimer, isWrapper, workingParts } from './wrapper-unit.ts';
 
-export interface UnitOperation {
-  readonly run: AgentRun;
-  readonly name: string;
-  readonly unitDirectory: string;
-  readonly session: SystemctlSession;
-  readonly context: ProcedureContext;
-}
-
 /** The result of an operation, with what is needed to explain a failure. */
 export interface UnitOutcome extends Partial<UnitVerdict> {
   readonly rcCode: number;
   /** The error output of systemctl. */
   readonly stderr?: string;
   readonly mainPid?: number;
+  /** What the operator should know of a success. */
+  readonly remark?: string;
 }
 
 /** The operations that units support. The unit's state decides the result: systemctl only reports that a job has ended. */
@@ -73,7 +74,7 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
     const controlled = [tree.unit, ...tree.parts.filter((each) => written.includes(each.name))];
     if (!controlled.every(hasLoadedDropIn)) await session.request(['daemon-reload']);
     if (!wasControlled && isStray(tree, unitDirectory)) command = 'restart';
-    if (isTimer(tree.unit)) await forgetEarlierRuns(operation, tree);
+    if (isTimer(tree.unit)) await prepareTimer(operation, tree);
   }
   const outcome = await activate(operation, command);
   return outcome.rcCode === OCF.ok ? awaitAnswer(operation, outcome) : outcome;
@@ -95,17 +96,11 @@ function isStray(tree: UnitTree, unitDirectory: string): boolean {
   return isRunning && !starters.some((each) => hasDropIn(unitDirectory, each));
 }
 
-/**
- * With `Persistent=true`, a timer makes up for the runs that this host has missed, although other nodes have made them.
- * A failure of the job on this host is as outdated.
- */
-async function forgetEarlierRuns({ name, session }: UnitOperation, { unit, parts }: UnitTree): Promise<void> {
-  if (unit.Persistent === 'yes' && isDown(unit)) {
-    const { code, stderr } = await session.request(['clean', '--what=state'], name);
-    if (code !== 0) throw new Error(`its last run could not be forgotten: ${stderr.trim()}`);
-  }
-  const failed = parts.filter(({ ActiveState }) => ActiveState === 'failed');
-  if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
+async function prepareTimer(operation: UnitOperation, tree: UnitTree): Promise<void> {
+  await takeOverRuns(operation, tree);
+  // A failure of the job on this host is outdated.
+  const failed = tree.parts.filter(({ ActiveState }) => ActiveState === 'failed');
+  if (failed.length > 0) await operation.session.request(['reset-failed'], ...namesOf(failed));
 }
 
 /** Waits until a started service passes its checks, or has ended. */
@@ -142,25 +137,33 @@ function outcomeOfStart(tree: UnitTree): UnitOutcome {
 }
 
 async function stop(operation: UnitOperation): Promise<UnitOutcome> {
-  const { run, name, session } = operation;
+  const { run, name, session, context } = operation;
   const report = await session.request(STOP, name);
   // systemd knows every running unit, even without its file. But a `service` that it does not know may have been
   // started by an init script that has been removed since.
   if (isRefusal(report) && (report.code !== NO_SUCH_UNIT || run.class === 'service'))
     return outcomeOf(report);
   let hasSignalled = false;
+  const limit = new StopLimit(operation);
+  const interrupted = new Set<string>();
   for (;;) {
     const tree = await session.read(name);
+    await limit.watch(unitsOf(tree));
     const remaining = unitsOf(tree).filter((each) => !isStopped(each));
     const [first] = remaining;
     if (first === undefined) {
-      await release(operation, tree);
-      return { rcCode: OCF.ok };
+      const hasTimerFiles = isTimer(tree.unit) && (await handOverRuns(operation, tree));
+      await release(operation, tree, limit.release(unitsOf(tree)) || hasTimerFiles);
+      return { rcCode: OCF.ok, remark: [...interrupted, ...limit.remarks].join('; ') };
     }
     // A run of a timer's job may finish by itself, unless too little time would be left to end it.
-    if (isTimer(tree.unit) && isStopped(tree.unit) && !isPastHalfTime(operation)) {
-      await session.pause(`${first.name} is still running`);
-      continue;
+    if (isTimer(tree.unit) && isStopped(tree.unit)) {
+      if (isDown(first)) await cancelUnrecordedRun(operation);
+      if (!isPastHalfTime(operation) || context.remainingMs() > stopTimeoutMsOf(first) + KILL_RESERVE_MS) {
+        await session.pause(`${first.name} is still running`);
+        continue;
+      }
+      interrupted.add(`the run of ${first.name} was interrupted, because it had not finished in time`);
     }
     // The job is waiting, or a socket or a package upgrade has replaced it or has started the unit again.
     const unmoved = remaining.filter((each) =>
@@ -191,13 +194,18 @@ async function repeatStop({ session }: UnitOperation, units: readonly UnitProper
 /**
  * Removes the drop-ins of a stopped unit. systemd forgets the files of a failed unit without a reload once the failure,
  * which the cluster has recorded, is reset.
+ * @param isOutdated whether systemd has loaded other files that have been removed
  */
-async function release({ name, unitDirectory, session }: UnitOperation, tree: UnitTree): Promise<void> {
+async function release(
+  { name, unitDirectory, session }: UnitOperation,
+  tree: UnitTree,
+  isOutdated: boolean,
+): Promise<void> {
   const units = unitsOf(tree);
   for (const each of units) removeDropIn(unitDirectory, each.name);
   const failed = units.filter(({ ActiveState }) => ActiveState === 'failed');
   if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
-  if (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn))
+  if (isOutdated || (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn)))
     await session.request(['daemon-reload']);
 }
 
@@ -218,6 +226,7 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
       await session.pause(`${name} is changing its state`);
       continue;
     }
+    if (run.intervalMs === 0 && isTimer(tree.unit)) await catchUpRecord(operation);
     if (run.intervalMs === 0) return { ...probeVerdictOf(tree), mainPid };
     const verdict = verdictOf(tree);
     if (run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };

@@ -31,7 +31,9 @@ test('lists the examples, except the one for development', async () => {
 
 test('pgbouncer has a database of its own only with the values that 0.12.0 asked for', async () => {
   const values = ['poolers=app1', 'password=secret'];
-  expect((await write('pgbouncer', 'a1,a2', ...values, 'power=none')).out).toContain('primitive pooled-pg');
+  expect((await write('pgbouncer', 'a1,a2', ...values, 'power=none', 'synchronous=on')).out).toContain(
+    'primitive pooled-pg',
+  );
   expect((await write('pgbouncer', 'a1,a2', ...values)).out).toMatch(/^(?!.*pooled-pg).*primitive poolers/s);
 });
 
@@ -77,7 +79,9 @@ test('an addition names the example that it needs', async () => {
   try {
     const load = (...words: string[]) => runAt(server.socket, Example, [...words, '--load', '--force']);
     expect((await load('pgbouncer', ...values)).err).toContain('load the example postgres first');
-    expect(await load('postgres', ...set('address=192.0.2.10', 'power=none'))).toMatchObject({
+    expect(
+      await load('postgres', ...set('address=192.0.2.10', 'power=none', 'synchronous=on')),
+    ).toMatchObject({
       code: 0,
     });
     expect(await load('pgbouncer', ...values)).toMatchObject({ code: 0 });
@@ -227,3 +231,14 @@ test('a password passed with --set is not recorded', () => {
   for (const words of [['--set', 'power_password=s3cret'], ['--set=power_password=s3cret']])
     expect(commandLine(['example', 'redis', ...words])).not.toContain('s3cret');
 });
+
+test.each(['/srv/my files', '/srv/a;b', '/srv/$HOME', '/srv/a:b', "/srv/it's"])(
+  'refuses the path %s, which a command would not take for one word',
+  async (path) => {
+    const values = ['address=192.0.2.10', 'device=/dev/sdb', 'power=none'];
+    const { code, err } = await write('nfs-user-space', 'a1,a2', ...values, `directory=${path}`);
+    expect(err).toContain('an absolute path of letters, digits');
+    expect(code).not.toBe(0);
+    expect((await write('nfs-user-space', 'a1,a2', ...values, 'directory=/srv/données_1.a-b')).code).toBe(0);
+  },
+);

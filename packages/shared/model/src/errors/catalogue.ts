@@ -32,6 +32,12 @@ export const CATALOGUE = {
     action: '',
     exitCode: EXIT.configuration,
   },
+  SECRET_MASKED: {
+    what: '{id}: {name} contains the placeholder of a hidden secret',
+    why: 'it would replace the real value, so nothing was applied',
+    action: 'enter the real value, which "holdfast configure show --secrets" prints',
+    exitCode: EXIT.configuration,
+  },
   JSON_INVALID: {
     what: 'invalid {what}: {problem}',
     why: 'the JSON does not have the structure that this version expects',
@@ -76,6 +82,12 @@ export const CATALOGUE = {
     action: 'repair the agent, and check it with holdfast agent test',
     exitCode: EXIT.noSuchObject,
   },
+  DATABASE_MODE_REQUIRED: {
+    what: '{id} has no replica to spare, so you must choose what its commits do while a replica is away',
+    why: 'with synchronous=strict they wait; with synchronous=on they continue, and are lost if the primary is then destroyed',
+    action: 'set the parameter synchronous of {id} (db create --synchronous MODE), or add a data node',
+    exitCode: EXIT.configuration,
+  },
   DATABASE_NOT_READY: {
     what: '{operation} of {id} refused: {problem}',
     why: 'nothing was changed',
@@ -105,6 +117,12 @@ export const CATALOGUE = {
     why: 'nothing was applied',
     action: 'fix the cause (see holdfast resource why {id}), or use --force to create the constraint anyway',
     exitCode: EXIT.configuration,
+  },
+  CONSENT_REQUIRED: {
+    what: '{problem}',
+    why: 'planned work needs consent for that, so it was not carried out',
+    action: 'consent with --accept {kinds} (in the crm shell: commit force), or {alternative}',
+    exitCode: EXIT.unsafe,
   },
   DRAIN_FAILED: {
     what: 'the drain of {node} failed: {problem}',
