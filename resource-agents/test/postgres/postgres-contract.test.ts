@@ -178,6 +178,7 @@ describe.skipIf(isMissing(needs, 'the contract of PostgreSQL'))(
     });
 
     test('commits do not wait for a standby that is never promoted, unless they would block', async () => {
+      n1.parameters = { synchronous: 'on' };
       const ban = (id: string) => {
         writeFileSync(
           cluster('constraints'),
@@ -249,6 +250,7 @@ describe.skipIf(isMissing(needs, 'the contract of PostgreSQL'))(
     });
 
     test('a standby that lacks the directory of a new tablespace keeps its data', async () => {
+      n1.parameters = { synchronous: 'on' };
       const [place, moved] = [join(directory, 'space'), join(directory, 'space-n1')];
       await run(n2, 'stop');
       await after(n1, () => n1.query('show synchronous_standby_names')).toBe('');
@@ -318,6 +320,7 @@ describe.skipIf(isMissing(needs, 'the contract of PostgreSQL'))(
     });
 
     test('a point-in-time recovery keeps its target, and is promoted once it is finished', async () => {
+      n1.parameters = { synchronous: 'on' };
       await run(n2, 'stop');
       await after(n1, () => n1.query('show synchronous_standby_names')).toBe('');
       n1.query("truncate t; insert into t values ('wanted')");

@@ -99,6 +99,7 @@ describe.skipIf(isMissing(needs, 'PostgreSQL under strain'))('PostgreSQL under s
   }, 60_000);
 
   test('commits continue if the standby stops while superusers hold every connection', async () => {
+    n1.parameters = { synchronous: 'on' };
     const sessions = await Promise.all(Array.from({ length: MAX_CONNECTIONS }, () => connect(n1)));
     expect(() => n1.query('select 1')).toThrow('too many clients');
     await run(n2, 'stop');

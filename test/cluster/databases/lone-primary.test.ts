@@ -32,6 +32,7 @@ describe.each(ENGINES)('a $name primary that has committed without replicas', (e
     await signal('STOP');
     await run('cp', ['-aT', data, snapshot]).finally(() => signal('CONT'));
 
+    await cluster.command(primary, `resource param ${engine.database.resource} set synchronous on`);
     await cluster.command(primary, `node standby ${replicas} --wait 120`);
     await cluster.awaitCommit(RECOVERY_MS);
     // The primary's next monitor ends within this time.

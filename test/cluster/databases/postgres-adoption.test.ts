@@ -7,7 +7,8 @@ import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { until } from '../../harness/timing.ts';
 import { DEBIAN_DATA, DEBIAN_PROGRAMS, DebianPostgres } from './fixtures/debian-postgres.ts';
 
-const UNMANAGED = `primitive trial ocf:holdfast:postgres params pgdata=${DEBIAN_DATA} meta is-managed=false
+const UNMANAGED = `primitive trial ocf:holdfast:postgres params pgdata=${DEBIAN_DATA} synchronous=strict \
+  meta is-managed=false
 clone trials trial meta promotable=true notify=true`;
 
 const reason =

@@ -1,7 +1,7 @@
 // @module-tag soak
 
 import { existsSync } from 'node:fs';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { pause, until } from '../../harness/timing.ts';
 import { DatabaseCluster } from './fixtures/database-cluster.ts';
@@ -41,6 +41,13 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
       return true;
     });
   const databaseStatus = (name: string) => cluster.machine(name).holdfast('db status pg');
+  /** Lets the primary commit without its standbys, until the test ends. */
+  const allowOneDisk = async (name: string) => {
+    await runWithRetry(name, 'resource param pg set synchronous on');
+    onTestFinished(async () => {
+      await runWithRetry(name, 'resource param pg set synchronous strict');
+    });
+  };
 
   beforeAll(() => databases.open());
   afterAll(() => databases.close());
@@ -64,6 +71,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     const promoted = await databases.ready();
     expect(promoted).toBe('m1');
     const machine = cluster.machine(promoted);
+    await allowOneDisk(promoted);
     for (const name of others(promoted)) await runWithRetry(promoted, `node standby ${name}`);
     await machine.script(FILL);
     await until('word of it', 30_000, async () => (await databaseStatus(promoted)).includes('is full'));
@@ -108,6 +116,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
   test('promotes no standby while only an unavailable node has the last commits', async () => {
     const promoted = await databases.ready();
     const [first = '', second = ''] = others(promoted);
+    await allowOneDisk(promoted);
     for (const name of [first, second]) await runWithRetry(promoted, `node standby ${name}`);
     await until('a primary alone', 60_000, async () =>
       (await databaseStatus(promoted)).includes('commits do not wait for any replica'),
@@ -128,6 +137,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     const standbys = others(promoted);
     const slot = `select count(*) from pg_replication_slots where slot_name = 'holdfast_${promoted}'`;
     for (const name of standbys) await until('a slot', 60_000, async () => (await sql(name, slot)) === '1\n');
+    await allowOneDisk(promoted);
     for (const name of standbys) await runWithRetry(promoted, `node standby ${name}`);
     await until('a primary alone', 60_000, async () =>
       (await databaseStatus(promoted)).includes('commits do not wait for any replica'),

@@ -58,7 +58,7 @@ describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's lay
     const [primary, replica] = await databases.healthy();
     for (const command of ['stanza-create', 'backup'])
       await primary.script(`runuser -u postgres -- pgbackrest --stanza=pg ${command}`);
-    await primary.holdfast(`db reinit ${replica.name}`, 120_000);
+    await primary.holdfast(`db reinit ${replica.name} --accept waiting-writes`, 120_000);
     await expectRows('1');
     expect(await databases.sql(replica, 'show restore_command')).toContain(`--pg1-path=${DEBIAN_DATA} `);
   });

@@ -33,6 +33,7 @@ describe.skipIf(reason)('a renamed PostgreSQL database', () => {
       const { resources } = await cluster.status();
       return resources.flatMap(({ copies = [] }) => copies).find(({ role }) => role === 'Promoted')?.node;
     };
+    await primary.holdfast('resource param pg set synchronous on');
     for (const name of replicas) await primary.holdfast(`node standby ${name} --yes`);
     await until('the stop of the replicas', 60_000, async () => (await databases.roles()).size === 1);
     await sql('create table newest as select 42');
