@@ -241,14 +241,8 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     expect((await awaitHealthy()).name).toBe(primary.name);
   });
 
-  test('and resumes commits with synchronous=strict when a replica returns', async () => {
-    // The change restarts the servers.
-    const setMode = async (mode: string) => {
-      await (await awaitHealthy()).holdfast(`resource param db set synchronous ${mode}`);
-      await pause(3000);
-      return awaitHealthy();
-    };
-    const primary = await setMode('strict');
+  test('and resumes waiting commits when a replica returns', async () => {
+    const primary = await awaitHealthy();
     const [first, second] = replicasOf(primary.name) as [Machine, Machine];
     const statusOf = async (name: string) =>
       (await sql(primary, `show global status like 'rpl_semi_sync_master_${name}'`)).split('\t')[1];
@@ -285,7 +279,6 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     );
     expect([await statusOf('status'), await statusOf('no_times')]).toEqual(['ON', timesOff]);
     await primary.holdfast(`node online ${second.name}`);
-    await setMode('on');
   });
 
   test('and copies a row of 10 MB to a new replica', async () => {
@@ -323,7 +316,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     const others = replicasOf(small.name)
       .map(({ name }) => name)
       .join(' ');
-    await small.holdfast(`node standby ${others}`);
+    await small.holdfast(`node standby ${others} --accept waiting-writes`);
     await until('its promotion', 90_000, async () => (await databases.promoted()) === small.name);
     await small.holdfast(`node online ${others}`);
     await awaitHealthy();

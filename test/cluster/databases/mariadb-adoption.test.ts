@@ -131,7 +131,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
         const options = await holdfast('tool cibadmin --query --scope crm_config');
         return Number(/ since=[^/]*\/(\d+)/.exec(options)?.[1]) >= Number(gtid.split('-')[2]);
       });
-      await holdfast(`node standby ${replica.name} ${other.name}`);
+      await holdfast(`node standby ${replica.name} ${other.name} --accept waiting-writes`);
       await whileStopped(() => primary.script('mv /srv/mysql /srv/mysql.real; mv /srv/mysql.old /srv/mysql'));
       await prints(
         'db status',
@@ -202,8 +202,8 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
 
     test('promotes no replica of a primary with a binary log filter, even once that is removed', async () => {
       const { primary, replica, other } = await awaitHealthy();
-      await holdfast(`node standby ${replica.name} ${other.name}`);
       await sql(primary, 'insert into old.kept values (9)');
+      await holdfast(`node standby ${replica.name} ${other.name} --accept waiting-writes`);
       const restore = configure(primary, 'binlog_ignore_db = old');
       await whileStopped(() => undefined);
       await prints('db status', 'commits can be lost because of binlog_ignore_db');
@@ -221,8 +221,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       expect(await until('a primary', 90_000, () => databases.promoted())).toBe(primary.name);
     });
 
-    test('accepts writes with synchronous=strict although every replica is filtered', async () => {
-      await holdfast('resource param db set synchronous strict');
+    test('accepts writes although every replica is filtered', async () => {
       await prints('db status', /commits wait for 1 of .*(because of a binary log filter.*){2}/);
       await until('a commit', 60_000, async () => {
         await sql(
@@ -234,6 +233,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       await prints('db status', /safe to lose: any one of m\d, m\d(?!,)/);
       await holdfast('resource param db set synchronous on');
       await prints('db status', /commits do not wait for any replica.* primary /);
+      await holdfast('resource param db set synchronous strict');
       await until('a primary', 90_000, () => databases.promoted());
     });
 

@@ -93,6 +93,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
   });
 
   test('promotes no replica while only an unavailable node has the last commits', async () => {
+    await cluster.machine(await databases.ready()).holdfast('resource param db set synchronous on');
     const promoted = await databases.ready();
     const [first = '', second = ''] = others(promoted);
     for (const name of [first, second]) await cluster.machine(promoted).holdfast(`node standby ${name}`);

@@ -173,6 +173,8 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
     });
     const counts = namespaceCluster.machines.map((node) => query(node, 'select count(*) from app.unlogged'));
     expect(new Set(await Promise.all(counts)).size).toBe(1);
+    // A later test needs a dump, which is refused beside a MyISAM table.
+    await query(primary, 'drop table app.unlogged');
   });
 
   test('keeps the replicas when a crash has left half an event at the end of the binary log', async () => {
@@ -250,7 +252,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
     await pause(1000);
     for (const replica of replicas) await query(replica, 'stop slave io_thread');
     await prints(primary, 'status', 'Access denied');
-    await cluster.awaitCommit(30_000);
+    await prints(primary, 'db status', 'commits are blocked');
     await primary.holdfast('resource param db set replication_password changed');
     await pause(5000);
     await recovered();
