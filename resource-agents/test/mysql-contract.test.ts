@@ -219,7 +219,8 @@ for (const agent of ['mariadb', 'mysql'] as const) {
         replica.query('stop replica; start replica');
       });
 
-      test('waits for no replica that is never promoted', async () => {
+      test('waits for no replica that is never promoted, with synchronous=on', async () => {
+        for (const node of [primary, replica]) node.parameters = { synchronous: 'on' };
         writeFileSync(
           clusterFile('constraints'),
           `<rsc_location id="no" rsc="db" role="Promoted" score="-INFINITY" node="${replica.name}"/>`,
@@ -228,6 +229,7 @@ for (const agent of ['mariadb', 'mysql'] as const) {
         await eventually(() => readFileSync(clusterFile('record'), 'utf8')).toContain('wait=0');
         write();
         rmSync(clusterFile('constraints'));
+        [primary.parameters, replica.parameters] = [{}, {}];
       });
 
       test('applies another replication mode without a restart', async () => {

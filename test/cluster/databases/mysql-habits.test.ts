@@ -29,7 +29,7 @@ for (const engine of ENGINES.filter(({ name }) => name !== 'PostgreSQL')) {
   describe.skipIf(reason)(`a ${name} pair in ordinary use`, () => {
     const databases = new DatabaseCluster({
       ...database,
-      configuration: `${database.configuration.replace('notify=true', 'notify=true clone-max=2')}location two dbs -inf: m3`,
+      configuration: `${database.configuration.replace('params', 'params synchronous=on').replace('notify=true', 'notify=true clone-max=2')}location two dbs -inf: m3`,
       prepare: async (cluster) => {
         await database.prepare(cluster);
         for (const machine of cluster.machines.slice(0, 2)) {

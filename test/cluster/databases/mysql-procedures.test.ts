@@ -19,6 +19,7 @@ describe.skipIf(reason)('the procedures of docs/mysql.md', () => {
     ...holdfastMysql,
     configuration: `${holdfastMysql.configuration
       .replace(MYSQL_DIRECTORY, '/srv/installed/bin')
+      .replace('params', 'params synchronous=on')
       .replace('notify=true', 'notify=true clone-max=2')}location two dbs -inf: m3`,
     prepare: async (cluster) => {
       await holdfastMysql.prepare(cluster);

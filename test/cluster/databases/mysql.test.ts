@@ -36,9 +36,7 @@ const isSetAside = ({ disk }: Machine) => readdirSync(disk).some((name) => name.
 describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
   const databases = new DatabaseCluster({
     ...holdfastMysql,
-    configuration: holdfastMysql.configuration
-      .replace('params', 'params synchronous=strict')
-      .replace('notify=true', 'notify=true is-managed=false'),
+    configuration: holdfastMysql.configuration.replace('notify=true', 'notify=true is-managed=false'),
     prepare: async (cluster) => {
       await holdfastMysql.prepare(cluster);
       await Promise.all(cluster.machines.slice(0, 2).map((each) => each.script(PLAIN_SERVER)));
@@ -54,7 +52,6 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
       return true;
     });
   const awaitHealthy = async () => {
-    // The first `ready` creates a user, which blocks every login while its commit waits for a replica.
     await prints('db status', /safe to lose: any one of m\d, m\d, m\d/);
     const primary = cluster.machine(await databases.ready());
     const [replica, other] = cluster.machines.filter((each) => each !== primary) as [Machine, Machine];
@@ -97,11 +94,10 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     await m2.script('while pidof -q mysqld; do sleep 0.2; done; mv /srv/mysql /srv/mysql.new');
     await holdfast('node online m2');
     await prints('db status', 'a new replica would lack the rows of old.legacy');
-    // This commit and those of the event wait for a replica, and the clone waits for them.
-    const succeeded = sql(m1, 'insert into old.kept values (6)').then(Boolean, () => 'disconnected');
+    // A database that has never had a replica accepts writes.
+    await sql(m1, 'insert into old.kept values (6)');
     await sql(m1, 'set sql_log_bin = 0; alter table old.legacy engine=InnoDB');
     expect((await awaitHealthy()).primary.name).toBe('m1');
-    expect(await succeeded).toBe('disconnected');
     for (const each of cluster.machines)
       expect(await sql(each, 'select max(kept.value), max(legacy.value) from old.kept, old.legacy')).toBe(
         '7\t1',
@@ -247,7 +243,7 @@ describe.skipIf(reason)('an existing MySQL primary with a replica', () => {
     'gtid_mode = ON\nenforce_gtid_consistency = ON\nlog_bin = /srv/logs/bin\nrelay_log = old-relay\n';
   const databases = new DatabaseCluster({
     ...holdfastMysql,
-    configuration: `${holdfastMysql.configuration.replace('notify=true', 'notify=true clone-max=2')}location two dbs -inf: m3`,
+    configuration: `${holdfastMysql.configuration.replace('params', 'params synchronous=on').replace('notify=true', 'notify=true clone-max=2')}location two dbs -inf: m3`,
     prepare: async (cluster) => {
       await holdfastMysql.prepare(cluster);
       const [m1, m2] = cluster.machines as [Machine, Machine];
