@@ -13,7 +13,7 @@ import {
   positionAtPromotion,
 } from '../ocf/mysql/lineage.ts';
 import { mysql } from '../ocf/mysql/mysql.ts';
-import { persistedValue, removePersistedOverrides } from '../ocf/mysql/persisted-settings.ts';
+import { persistedSettings, persistedValue, removePersistedOverrides } from '../ocf/mysql/persisted-settings.ts';
 import type { MysqlState } from '../ocf/mysql/read-state.ts';
 import type { Context } from '../shared/mysql-family/flavor.ts';
 
@@ -140,7 +140,9 @@ test('persisted settings that would override the agent are removed, and all othe
     JSON.stringify(file({ ...kept, read_only: setting('OFF') }, { skip_slave_start: setting('OFF') })),
   );
   const context = { parameters: { datadir }, log: () => undefined } as unknown as Context;
-  removePersistedOverrides(context, ['--read-only=ON', '--skip-replica-start', '--event-scheduler=OFF']);
+  const options = ['--read-only=ON', '--skip-replica-start', '--event-scheduler=OFF'];
+  expect(persistedSettings(context, options).map(({ name }) => name)).toEqual(Object.keys(kept));
+  removePersistedOverrides(context, options);
   expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(file(kept, {}));
   expect(persistedValue(context, 'event_scheduler')).toBe('OFF');
 });

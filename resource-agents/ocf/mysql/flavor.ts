@@ -13,7 +13,7 @@ import {
   positionWithEmpty,
   reconcileEmpty,
 } from './lineage.ts';
-import { persistedValue, removePersistedOverrides } from './persisted-settings.ts';
+import { persistedSettings, persistedValue, removePersistedOverrides } from './persisted-settings.ts';
 import { type MysqlState, readState } from './read-state.ts';
 
 /** The agent leaves other replication channels alone. */
@@ -89,6 +89,7 @@ export const MYSQL: Flavor<MysqlState> = {
   ],
   eventScheduler: (context, configured) => persistedValue(context, 'event_scheduler') ?? configured ?? 'on',
   enforceOptions: removePersistedOverrides,
+  storedSettings: persistedSettings,
   prepareShutdown: stopReceiving,
 
   rejectForeignData,

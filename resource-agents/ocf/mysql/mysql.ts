@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
-import { defineAgent, NotConfiguredError, NotInstalledError } from '@holdfast/agent-sdk';
+import { defineAgent, NotConfiguredError, NotInstalledError, parameter } from '@holdfast/agent-sdk';
 import { commonDefinition } from '../../shared/mysql-family/actions.ts';
 import { findProgram } from '../../shared/mysql-family/data-directory.ts';
 import { PARAMETERS } from '../../shared/mysql-family/parameters.ts';
@@ -19,5 +19,15 @@ export const mysql = defineAgent({
     if (basename(realpathSync(server)) === 'mariadbd')
       throw new NotInstalledError(`${server} is a MariaDB server: set bindir, or use ocf:holdfast:mariadb`);
   }),
-  parameters: PARAMETERS,
+  parameters: {
+    ...PARAMETERS,
+    disposable: parameter.string({
+      text: 'Data that planned work may lose without consent',
+      longText:
+        'With the value settings, a switchover, standby or drain needs no --accept although the next primary ' +
+        'lacks a setting from SET PERSIST.',
+      default: '',
+      reloadable: true,
+    }),
+  },
 });

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentContext, ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import type { LocalData } from '@holdfast/model';
 import type { PARAMETERS } from './parameters.ts';
 import type { ReplicationState } from './server-state.ts';
 
@@ -72,6 +73,8 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   eventScheduler(context: Context, configured: string | undefined): string;
   /** Removes stored settings that would override these command-line options. */
   enforceOptions?(context: Context, options: readonly string[]): void;
+  /** Returns the other stored settings, which only this server has. @throws AgentError */
+  storedSettings?(context: Context, options: readonly string[]): LocalData[];
   /** Ends whatever would delay the shutdown of a replica. */
   prepareShutdown?(context: Context, sql: SqlClient): Promise<unknown>;
 

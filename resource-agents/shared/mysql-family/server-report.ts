@@ -13,6 +13,7 @@ import { updateUser } from './replication-user.ts';
 import type { PrimaryParts } from './semi-sync.ts';
 import {
   hasSpaceToStart,
+  localSettings,
   optionValue,
   readConfigOptions,
   readVerbatimOptions,
@@ -49,6 +50,7 @@ export async function describeServer(
     (options) => pendingOptions(context, options),
     () => [],
   );
+  const localData = localSettings(context);
   return {
     position,
     shown: gtid,
@@ -58,6 +60,7 @@ export async function describeServer(
     ...(upstream?.lagMs === undefined ? {} : { lagMs: upstream.lagMs, lagBytes: upstream.lagBytes }),
     ...(role === 'replica' ? replicaFlags(context, state, { isCut, isFull: full !== undefined }) : {}),
     ...(pendingRestart.length === 0 ? {} : { pendingRestart }),
+    ...(localData.length === 0 ? {} : { localData }),
     ...filterFlags(context, state, role),
     ...(warning === undefined ? {} : { trouble: warning }),
     ...facts,

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { AgentError, listProcesses, SupervisedProcess, unlessAbsent } from '@holdfast/agent-sdk';
+import type { LocalData } from '@holdfast/model';
 import { diskFullReason } from '../database/disk-space.ts';
 import { stopForeignServer } from '../database/foreign-server.ts';
 import { DENIED, programOf } from '../processes/server-processes.ts';
@@ -162,6 +163,16 @@ export async function isServing(context: Context): Promise<boolean> {
     // Denied access is permanent, so waiting would not help.
     if (error instanceof RefusedError) throw error;
     return false;
+  }
+}
+
+/** Returns the settings that the server has stored for itself. Those that cannot be read count as one. */
+export function localSettings(context: Context): LocalData[] {
+  try {
+    return context.flavor.storedSettings?.(context, requiredOptions(context, startedOptions(context))) ?? [];
+  } catch (error) {
+    if (!(error instanceof AgentError)) throw error;
+    return [{ kind: 'settings', name: error.message }];
   }
 }
 

@@ -119,6 +119,17 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     },
   );
 
+  test('refuses a switchover that would lose a setting of SET PERSIST', async () => {
+    const { primary, replica } = await awaitHealthy();
+    const switchover = `db switchover --to ${replica.name}`;
+    await sql(primary, 'set persist long_query_time = 7');
+    await prints('db status', /lacks the primary's settings .*long_query_time/);
+    await expect(holdfast(switchover)).rejects.toThrow(/would lose its settings .*long_query_time/);
+    await Promise.all(cluster.machines.map((each) => sql(each, 'set persist long_query_time = 7')));
+    await until('the switchover', 60_000, () => holdfast(switchover));
+    expect(await sql(replica, 'select @@read_only, round(@@long_query_time)')).toBe('0\t7');
+  });
+
   test('restarts a killed replica read-only despite SET PERSIST, and keeps its relay log', async () => {
     const { primary, replica } = await awaitHealthy();
     await sql(
@@ -136,6 +147,7 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     await until('a new server', 60_000, async () => (await databases.serverPid(replica.name)) !== pid);
     const settings = 'select @@super_read_only, @@max_connections, @@relay_log_recovery';
     expect(await until('an answer', 60_000, () => sql(replica, settings))).toBe('1\t99\t0');
+    await sql(replica, 'reset persist max_connections');
     await awaitHealthy();
     expect(await sql(replica, 'select max(value) from old.kept')).toBe('8');
     expect(cluster.machines.filter(isSetAside)).toEqual([]);

@@ -99,7 +99,7 @@ export function describeCost({ database, kind, names }: PlannedCost): string {
     case 'logical-slots':
       return `${database} would lose its logical replication slots (${list})`;
     case 'settings':
-      return `${database} would lose its settings from ALTER SYSTEM (${list})`;
+      return `${database} would lose its settings from ALTER SYSTEM or SET PERSIST (${list})`;
     case 'waiting-writes':
       return `the writes to ${database} would wait, because too few replicas would remain for synchronous=strict`;
   }
@@ -122,6 +122,6 @@ export function consentError(
 function alternativeTo({ database, kind }: PlannedCost): string {
   if (kind === 'waiting-writes')
     return `continue on one disk with: holdfast ${oneDiskCommand(database).join(' ')}`;
-  if (kind === 'settings') return 'give every node the same settings, as holdfast db settings does';
+  if (kind === 'settings') return 'give every node the same settings';
   return `declare the data disposable with: holdfast resource param ${database} set disposable ${kind}`;
 }

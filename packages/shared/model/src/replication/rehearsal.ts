@@ -111,7 +111,7 @@ export function replicaWarnings(report: CopyReport, reports: readonly CopyReport
   const settings = dataLeftBehind(primary?.localData, report.localData)
     .filter(({ kind }) => isCandidate && kind === 'settings')
     .map(({ name }) => name);
-  const lacks = `it lacks the primary's settings from ALTER SYSTEM (${settings.join(', ')}): give every node the same`;
+  const lacks = `it lacks the primary's settings from ALTER SYSTEM or SET PERSIST (${settings.join(', ')}): give every node the same`;
   return [
     ...warnings,
     ...backupWarnings(report),
