@@ -75,8 +75,8 @@ export class ResourceExitTracker {
   }
 
   /**
-   * Returns true if a unit's main process has just exited and has no successor. systemd may learn of the exit later than
-   * this process does, and shows the unit as running until it has stopped the other processes.
+   * Returns true if a unit's main process has just exited and has no successor. systemd may learn of the exit later
+   * than this process does, and shows the unit as running until it has stopped the other processes.
    */
   isSettling(resource: string, mainPid: number): boolean {
     const { pid, exitedAtMs } = this.#units.get(resource) ?? {};
@@ -109,7 +109,9 @@ export class ResourceExitTracker {
     this.#following.delete(run.resource);
     if (described === undefined) return;
     const pidFile = pidFileOf(described, { ...spawner.baseEnvironment, ...ocfEnvironment(run) });
-    if (pidFile !== undefined) spawner.watch(run.resource, { pidFile });
+    // The author of an agent that names its pid file for Holdfast has said that this process is the service.
+    const mayBeSupervised = described.holdfast?.pidFile === undefined;
+    if (pidFile !== undefined) spawner.watch(run.resource, { pidFile, mayBeSupervised });
   }
 }
 

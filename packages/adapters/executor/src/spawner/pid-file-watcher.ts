@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
+import { processEntry } from './marked-processes.ts';
 import type { ProcessExit } from './spawn-protocol.ts';
 
 /** Watches for the exit of processes that are not children of this one. */
@@ -14,7 +15,7 @@ interface Watched {
   /** Pid and mtime of the pid file. While they are unchanged, the exit is not reported again. */
   readonly version: string;
   isAlive: boolean;
-  readonly forget: () => void;
+  forget: () => void;
 }
 
 export interface PidFileWatcherOptions {
@@ -36,8 +37,12 @@ export class PidFileWatcher {
   /**
    * Watches the process named in a pid file, replacing the resource's previous watch. The file is not read while the
    * watched process is alive, because a hung disk would block the whole spawner.
+   *
+   * @param mayBeSupervised whether the agent may have started the process through another one, such as `mysqld_safe`.
+   *   The exit is then reported only once that one has exited too. Until then it may be replacing the process, and a
+   *   monitor or a stop would take the missing pid file for a stopped service.
    */
-  watch(resource: string, pidFile: string): void {
+  watch(resource: string, pidFile: string, mayBeSupervised = false): void {
     const known = this.#watched.get(resource);
     if (known?.pidFile === pidFile && known.isAlive) return;
     const named = readPidFile(pidFile);
@@ -46,10 +51,15 @@ export class PidFileWatcher {
     if (named === undefined) return;
     const { exitWatcher, onExited, isLocalFile } = this.#options;
     const { pid, version } = named;
-    const forget = exitWatcher().watch(pid, () => {
-      watched.isAlive = false;
+    const supervisor = mayBeSupervised ? supervisorOf(pid) : undefined;
+    const report = () => {
       const isNamed = isLocalFile(pidFile) && readPidFile(pidFile)?.version === version;
       onExited({ type: 'processEnded', resource, ...(isNamed && hasExited(pid) ? { pid } : {}) });
+    };
+    const forget = exitWatcher().watch(pid, () => {
+      watched.isAlive = false;
+      if (supervisor === undefined) report();
+      else watched.forget = exitWatcher().watch(supervisor, report);
     });
     const watched: Watched = { pidFile, version, isAlive: true, forget };
     this.#watched.set(resource, watched);
@@ -69,6 +79,20 @@ export class PidFileWatcher {
     this.#watched.get(resource)?.forget();
     this.#watched.delete(resource);
   }
+}
+
+/**
+ * Returns the topmost ancestor of a process below the one that adopts orphans, which is an ancestor of this process
+ * too.
+ */
+function supervisorOf(pid: number): number | undefined {
+  const own = new Set(ancestorsOf(process.pid));
+  return ancestorsOf(pid).findLast((each) => !own.has(each));
+}
+
+function ancestorsOf(pid: number): number[] {
+  const parent = processEntry(pid)?.parentId ?? 0;
+  return parent > 0 ? [parent, ...ancestorsOf(parent)] : [];
 }
 
 /** Verifies an exit, because a watcher also calls back if it cannot watch, for example for lack of descriptors. */

@@ -49,7 +49,7 @@ export interface PrestartRequest {
 
 /** What stands for a running resource: the process named in a pid file, or a virtual IP. */
 export type WatchTarget =
-  | { readonly pidFile: string }
+  | { readonly pidFile: string; readonly mayBeSupervised?: boolean }
   | { readonly pid: number }
   | { readonly addresses: readonly WatchedAddress[] };
 

@@ -102,7 +102,7 @@ function handle(frame: ToSpawner): void {
     case 'watch':
       if ('addresses' in frame) addresses.watch(frame.resource, frame.addresses);
       else if ('pid' in frame) watcher.watchPid(frame.resource, frame.pid);
-      else watcher.watch(frame.resource, frame.pidFile);
+      else watcher.watch(frame.resource, frame.pidFile, frame.mayBeSupervised);
       return;
     case 'unwatch':
       watcher.forget(frame.resource);
