@@ -26,7 +26,7 @@ const CREATE_CLUSTER = `if ! holdfast cluster init --name shop --machines 0 --ti
 fi`;
 
 const FENCE_DEVICES = NODES.map(
-  (node) => `primitive power-${node} stonith:fence_lab params pcmk_host_list=${node}`,
+  (node) => `primitive power-${node} stonith:fence_lab meta provides=power params pcmk_host_list=${node}`,
 );
 
 export function peerOf(node: Node): Node {

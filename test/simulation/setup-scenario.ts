@@ -45,7 +45,7 @@ export function scenarioOf(setup: Setup, { seed, traceLines, services }: SetupSc
 
 function statementsOf(setup: Setup, dataNodes: readonly string[]): string {
   const device = (node: string) =>
-    `primitive power-${node} stonith:fence_sim params pcmk_host_list=${node} ip=${deviceAddressOf(node)} op monitor interval=60s`;
+    `primitive power-${node} stonith:fence_sim meta provides=power params pcmk_host_list=${node} ip=${deviceAddressOf(node)} op monitor interval=60s`;
   return [
     `property fencing-enabled=${setup.fencing !== 'none'}`,
     ...(setup.fencing === 'watchdogs' ? [`property fencing-watchdog-timeout=${WATCHDOG_MS}ms`] : []),

@@ -42,7 +42,7 @@ const RUN: Readonly<Record<string, readonly string[]>> = {
   'configure show': ['address', 'web', 'site'],
 };
 
-const CONFIGURATION = `primitive power stonith:fence_test params pcmk_host_list="m1 m2 m3"
+const CONFIGURATION = `primitive power stonith:fence_test meta provides=power params pcmk_host_list="m1 m2 m3"
 primitive address ocf:holdfast:vip params ip=192.0.2.10 op monitor interval=10s
 primitive web systemd:nginx op monitor interval=10s
 group site address web`;

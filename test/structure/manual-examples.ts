@@ -40,7 +40,10 @@ export function onlineNode(name: string, index: number): NodeState {
 export function newCluster(snippets: readonly string[]): ClusterInformation {
   return {
     header: { 'have-quorum': 'true' },
-    configuration: load(['primitive power stonith:fence_test params pcmk_host_list="n1 n2 n3"', ...snippets]),
+    configuration: load([
+      'primitive power stonith:fence_test meta provides=power params pcmk_host_list="n1 n2 n3"',
+      ...snippets,
+    ]),
     status: { nodes: NODES.map(onlineNode), tickets: [] },
   };
 }

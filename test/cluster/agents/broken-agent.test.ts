@@ -41,7 +41,7 @@ describe.skipIf(reason)('a bad update', () => {
     for (const type of ['site', 'app']) install(type, AGENT);
     await cluster.open(3, { agentDirs: [agents] });
     await cluster.configure(`
-primitive fence stonith:fence_rack params socket="${cluster.powerSocket}" pcmk_host_list="m1 m2 m3"
+primitive fence stonith:fence_rack meta provides=power params socket="${cluster.powerSocket}" pcmk_host_list="m1 m2 m3"
 primitive site ocf:test:site op monitor interval=1s timeout=20s
 primitive app ocf:test:app op monitor interval=1s timeout=20s
 location site-here site 100: m1

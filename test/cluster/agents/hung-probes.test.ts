@@ -52,7 +52,7 @@ describe.skipIf(reason)('a node that rejoins with a hanging agent', () => {
     const socket = cluster.powerSocket;
     const monitor = 'op monitor interval=1s timeout=20s';
     await cluster.configure(`
-primitive fence stonith:fence_rack params socket="${socket}" pcmk_host_list="m1 m2 m3" pcmk_host_check=static-list
+primitive fence stonith:fence_rack meta provides=power params socket="${socket}" pcmk_host_list="m1 m2 m3" pcmk_host_check=static-list
 primitive web ocf:test:site params port=8080 ${monitor}
 primitive news ocf:test:site params port=8081 ${monitor}
 location web-here web 100: m1

@@ -142,7 +142,7 @@ describe.each([
       seen = join(member.directory, 'seen');
       const monitor = 'op monitor interval=1s timeout=20s';
       await member.load(`
-      primitive fence stonith:fence_lister params seen="${seen}" ${monitor}
+      primitive fence stonith:fence_lister meta provides=power params seen="${seen}" ${monitor}
       primitive ours ocf:holdfast:service params command="exec ${ours}" ${monitor}
       primitive theirs ocf:test:lister params seen="${seen}" runs="${theirs}" ${monitor}`);
     });

@@ -63,7 +63,7 @@ describe.skipIf(reason)('the commands of "Clusters from Scratch"', () => {
 
   test('fencing with a device that controls both hosts', async () => {
     await hosts.type(`pcs stonith create rack fence_rack socket=${hosts.powerSocket} \\
-        pcmk_host_map="pcmk-1.example.com:pcmk-1;pcmk-2.example.com:pcmk-2"
+        pcmk_host_map="pcmk-1.example.com:pcmk-1;pcmk-2.example.com:pcmk-2" meta provides=power
       pcs stonith delete ipmi-fencing`);
     await hosts.type('pcs cluster stop pcmk-2', 'pcmk-2');
     await hosts.type('pcs stonith fence pcmk-2');

@@ -128,7 +128,10 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
       cluster.machines.map(({ name }) => name).find((name) => name !== victim && name !== leader) ?? '';
     const configuration = baseConfiguration(cluster);
     await cluster.configure(
-      configuration.replace('stonith:fence_rack params', `stonith:fence_far params from=${far}`),
+      configuration.replace(
+        'stonith:fence_rack meta provides=power params',
+        `stonith:fence_far meta provides=power params from=${far}`,
+      ),
     );
     await cluster.settled();
     await cluster.powerOff(cluster.machine(victim));

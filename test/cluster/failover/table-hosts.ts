@@ -175,7 +175,7 @@ export class TableHosts extends HoldfastCluster {
     const { fencing, dataNodes } = SETUPS[this.#cell.setup];
     // Nothing is sent to `ip`. It tells one of two nodes on which network to probe the other.
     const device = (node: string, at: number) =>
-      `primitive power-${node} stonith:fence_rack params pcmk_host_list=${node} socket=/srv/power-${node}.sock ` +
+      `primitive power-${node} stonith:fence_rack meta provides=power params pcmk_host_list=${node} socket=/srv/power-${node}.sock ` +
       `ip=${addressOf('public', 201 + at)} op monitor interval=60s`;
     const watchdog = `property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs}ms`;
     return [

@@ -29,7 +29,7 @@ let example = '';
 
 /** Loads the example. The guest ignores the power button, and libvirt cannot tell that the hosts share its disk. */
 function configure(migrationTimeout = '10min'): Promise<void> {
-  const fence = `primitive fence stonith:fence_rack params socket="${cluster.powerSocket}" \
+  const fence = `primitive fence stonith:fence_rack meta provides=power params socket="${cluster.powerSocket}" \
     pcmk_host_list="m1 m2 m3" pcmk_host_check=static-list`;
   const guest = example
     .replace('params config=', 'params force_stop=true migrate_options=--unsafe config=')

@@ -12,7 +12,7 @@ import { pause, scaled, until } from '../../harness/timing.ts';
 
 const VIRTUAL_IPV6 = 'fd77::100';
 /** The monitors are too rare to find a deleted address during a test. */
-const CONFIGURATION = `primitive power stonith:fence_rack params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2"
+const CONFIGURATION = `primitive power stonith:fence_rack meta provides=power params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2"
 primitive vip ocf:holdfast:vip params ip=${VIRTUAL_IP} op monitor interval=5min
 primitive vip6 ocf:holdfast:vip params ip=${VIRTUAL_IPV6} op monitor interval=5min
 primitive web ocf:holdfast:service params command="echo >> /root/starts; exec sleep 9999" op monitor interval=10s

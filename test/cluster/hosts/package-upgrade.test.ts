@@ -25,7 +25,7 @@ const KINDS = {
   m2: ['.rpm', 'rpm --upgrade --oldpackage --nodeps'],
   m3: ['.tar.gz', 'tar -C / -xzf'],
 } as const;
-const CONFIGURATION = `primitive power stonith:fence_rack params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2 m3"
+const CONFIGURATION = `primitive power stonith:fence_rack meta provides=power params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2 m3"
 primitive web ocf:holdfast:service params command="echo >> /root/starts; exec sleep 9999" op monitor interval=2s
 clone webs web
 primitive dummy ocf:heartbeat:Dummy op monitor interval=2s

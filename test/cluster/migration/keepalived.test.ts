@@ -66,7 +66,7 @@ describe.skipIf(skipReason)('imported configurations behave as under keepalived'
     cluster.observer?.stop();
     const socket = cluster.powerSocket;
     await cluster.configure(
-      `primitive fence stonith:fence_rack params socket="${socket}" pcmk_host_list="m1 m2"`,
+      `primitive fence stonith:fence_rack meta provides=power params socket="${socket}" pcmk_host_list="m1 m2"`,
     );
     const m1 = cluster.machine('m1');
     for (const file of FILES) {

@@ -39,8 +39,10 @@ const primitive = (id: string, agent: string, params: Readonly<Record<string, st
 const address = (id: string, ip: string): string =>
   primitive(id, 'ocf:heartbeat:IPaddr2', { ip, cidr_netmask: '24', nic: 'eth2' });
 const PROGRAMS = '/usr/lib/postgresql/15/bin';
+const KIND =
+  '<meta_attributes id="power-meta"><nvpair id="power-kind" name="provides" value="power"/></meta_attributes>';
 const RESOURCES = `
-${primitive('power', 'stonith:fence_rack', { pcmk_host_list: 'm1 m2 m3', pcmk_host_check: 'static-list', socket: '/mnt/shared/power.sock' })}
+${primitive('power', 'stonith:fence_rack', { pcmk_host_list: 'm1 m2 m3', pcmk_host_check: 'static-list', socket: '/mnt/shared/power.sock' }).replace('<operations>', `${KIND}$&`)}
 <group id="shop">${address('web-address', WEB)}${primitive('web', 'systemd:nginx', {})}</group>
 <group id="data">${address('data-address', DATABASE)}${primitive('data-server', 'ocf:heartbeat:pgsql', {
   pgctl: `${PROGRAMS}/pg_ctl`,

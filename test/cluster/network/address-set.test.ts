@@ -37,7 +37,7 @@ test.skipIf(skipReason)(
         async () => (await partsOn(machine)).join() === wanted,
       );
     };
-    await cluster.configure(`primitive fence stonith:fence_rack params socket="${cluster.powerSocket}" pcmk_host_list="m1 m2"
+    await cluster.configure(`primitive fence stonith:fence_rack meta provides=power params socket="${cluster.powerSocket}" pcmk_host_list="m1 m2"
 ${shopOf([...KEPT, '10.77.2.103'])}
 location first shop 100: m1`);
     await awaitSet(first, '10.77.2.103');

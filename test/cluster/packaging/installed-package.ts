@@ -16,7 +16,10 @@ const SERVICE = addressOf('public', 100);
 const PAGE = 'first-cluster.md';
 /** The configuration from the document, with the fence device and the virtual IP of this test. */
 const CONFIGURATION = (/```\n(primitive power[^`]*)```/.exec(readGuide(PAGE))?.[1] ?? '')
-  .replace(/fence_ipmilan params (\S+) .*/g, 'fence_rack params $1 socket=/mnt/shared/power.sock')
+  .replace(
+    /fence_ipmilan params (\S+) .*/g,
+    'fence_rack meta provides=power params $1 socket=/mnt/shared/power.sock',
+  )
   .replace('192.0.2.10 ', `${SERVICE} nic=eth2 `);
 
 /** Prints the programs in /usr/sbin that are Holdfast's. */

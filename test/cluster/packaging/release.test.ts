@@ -33,7 +33,10 @@ const [KEY, APT, DNF, ARCHIVE] = [
   string,
 ];
 
-/** RPM does not know Debian's libraries and shell, so a package stands in for them in the directory that DNF installs into. */
+/**
+ * RPM does not know Debian's libraries and shell, so a package stands in for them in the directory that DNF installs
+ * into.
+ */
 const RPM_ROOT = `set -e; rm -rf /root/rpm-root; mkdir -p /etc/yum.repos.d
 printf '%s\\n' 'Name: base' 'Version: 1' 'Release: 1' 'Summary: base' 'License: MIT' 'BuildArch: noarch' \
   'Provides: /bin/sh libc.so.6(GLIBC_2.28)(64bit) libgcc_s.so.1()(64bit) libstdc++.so.6()(64bit)' %description %files > base.spec
@@ -42,7 +45,7 @@ rpm --root /root/rpm-root --install rpmbuild/RPMS/noarch/base-1-1.noarch.rpm
 dnf() { command dnf -y --installroot=/root/rpm-root --releasever=1 --setopt=tsflags=noscripts --setopt=retries=1 "$@"; }
 `;
 
-const CONFIGURATION = `primitive power stonith:fence_rack params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2"
+const CONFIGURATION = `primitive power stonith:fence_rack meta provides=power params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2"
 primitive address ocf:holdfast:vip params ip=${VIRTUAL_IP} cidr_netmask=24 op monitor interval=10s`;
 
 const reason =

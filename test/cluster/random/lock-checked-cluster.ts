@@ -139,7 +139,7 @@ export class LockCheckedCluster extends NamespaceCluster {
     return [
       witness
         ? `property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s`
-        : `primitive fence stonith:fence_rack params socket="${socket}" pcmk_host_list="${names}"`,
+        : `primitive fence stonith:fence_rack meta provides=power params socket="${socket}" pcmk_host_list="${names}"`,
       'property no-quorum-policy=stop fencing-timeout=10s',
       'rsc_defaults resource-stickiness=1',
       agent('db', 'db'),

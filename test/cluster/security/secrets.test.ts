@@ -136,7 +136,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
   test('references reach the agents, and a resource avoids the node that lacks its secret', async () => {
     const file = `secret:file:${at('shared')}`;
     const statements = [
-      `primitive power stonith:fence_echo params password=lrm:// vault=InlineFence pcmk_host_argument=port pcmk_host_list="${NODES.join(' ')}"`,
+      `primitive power stonith:fence_echo meta provides=power params password=lrm:// vault=InlineFence pcmk_host_argument=port pcmk_host_list="${NODES.join(' ')}"`,
       `primitive db ocf:test:echo params vault=lrm:// password=secret:credential:db pin=${file} \\`,
       `  environment="MODE=fast ANY=${file}" op monitor interval=1s`,
       'location db-on-n1 db 100: n1',

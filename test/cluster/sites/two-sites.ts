@@ -143,7 +143,7 @@ export class TwoSites extends SystemdCluster {
     const device = `socket=/mnt/shared/power.sock pcmk_host_list="${NODES[site].join(' ')}"`;
     await this.type(
       site,
-      `echo 'primitive power stonith:fence_rack params ${device}' | holdfast configure load update -`,
+      `echo 'primitive power stonith:fence_rack meta provides=power params ${device}' | holdfast configure load update -`,
     );
     await until(`the nodes of ${site}`, 60_000, async () => {
       return (await this.status(site)).nodes.every(({ state, voter }) => state === 'online' && voter);

@@ -17,7 +17,7 @@ import { scaled, until } from '../../harness/timing.ts';
 
 /** No DNS server is reachable, and waiting for one would delay services. */
 const NAMES = `rm -f /etc/resolv.conf; : > /etc/resolv.conf; echo '127.0.0.1 localhost m1 m2' > /etc/hosts`;
-const BASE = `primitive power stonith:fence_rack params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2"
+const BASE = `primitive power stonith:fence_rack meta provides=power params socket=/mnt/shared/power.sock pcmk_host_list="m1 m2"
 rsc_defaults resource-stickiness=100`;
 
 /** Two installed hosts with a fence device, on which the group `service` has a virtual IP and systemd units. */
@@ -44,7 +44,9 @@ export class UnitPair extends SystemdCluster {
     return this.machines.find((each) => each !== machine)!;
   }
 
-  /** Configures the group with these units, of which the last is the resource `server`. Returns the command's output. */
+  /**
+   * Configures the group with these units, of which the last is the resource `server`. Returns the command's output.
+   */
   manage(units: readonly string[], stopTimeoutMs = 30_000): Promise<string> {
     const ids = units.map((_, at) => (at === units.length - 1 ? 'server' : `helper${at}`));
     const timeouts = `op start timeout=${scaled(60)}s op stop timeout=${scaled(stopTimeoutMs)}ms`;

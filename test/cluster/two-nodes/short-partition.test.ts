@@ -19,8 +19,8 @@ describe.skipIf(reason)('two nodes without a tolerance, whose fence device takes
     await cluster.open(2, { ...SHIPPED_TIMING, ...NO_TOLERANCE });
     const socket = cluster.powerSocket;
     await cluster.configure(`
-primitive power-m1 stonith:fence_rack params pcmk_host_list=m1 socket="${socket}"
-primitive power-m2 stonith:fence_rack params pcmk_host_list=m2 socket="${socket}"
+primitive power-m1 stonith:fence_rack meta provides=power params pcmk_host_list=m1 socket="${socket}"
+primitive power-m2 stonith:fence_rack meta provides=power params pcmk_host_list=m2 socket="${socket}"
 primitive address ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_IP} cidr_netmask=24 op monitor interval=10s
 rsc_defaults resource-stickiness=1`);
     await cluster.settled();

@@ -65,7 +65,12 @@ async function setUp(cluster: NamespaceCluster, setup: string): Promise<void> {
   const text = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '')
     .split('\n')
     .filter((line) => !WITHOUT_FENCE_DEVICE.includes(setup) || !line.includes('stonith:'))
-    .map((line) => line.replace(/fence_ipmilan params (\S+) .*/, `fence_rack params $1 socket="${socket}"`))
+    .map((line) =>
+      line.replace(
+        /fence_ipmilan params (\S+) .*/,
+        `fence_rack meta provides=power params $1 socket="${socket}"`,
+      ),
+    )
     .map((line) => line.replace('192.0.2.10 ', `${VIRTUAL_IP} `));
   const file = join(cluster.directory, 'shop.crm');
   writeFileSync(file, text.join('\n'));
@@ -304,7 +309,7 @@ export function testTwoMachines(setup: string, takes: (event: string) => boolean
         const params = `from=${runner.name} pcmk_host_list="m1 m2" socket="${cluster.powerSocket}"`;
         writeFileSync(
           file,
-          `primitive far stonith:fence_far params ${params} op monitor interval=60s\nlocation near far 100: ${runner.name}`,
+          `primitive far stonith:fence_far meta provides=power params ${params} op monitor interval=60s\nlocation near far 100: ${runner.name}`,
         );
         await runner.holdfast(`configure load ${file}`);
         const provable = async () =>

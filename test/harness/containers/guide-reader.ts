@@ -26,7 +26,7 @@ export class GuideReader {
     const printed = (await first?.type('holdfast cluster init --name shop')) ?? '';
     for (const each of others) await each.type(/^holdfast cluster join \S+$/m.exec(printed)?.[0] ?? 'false');
     const hosts = this.#cluster.machines.map(({ name }) => name).join(' ');
-    const device = `primitive power stonith:fence_rack params socket=/mnt/shared/power.sock pcmk_host_list="${hosts}"`;
+    const device = `primitive power stonith:fence_rack meta provides=power params socket=/mnt/shared/power.sock pcmk_host_list="${hosts}"`;
     await first?.type(`holdfast configure '${device}'`);
     this.commands += 2 + others.length;
   }

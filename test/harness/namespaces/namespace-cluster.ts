@@ -118,7 +118,7 @@ export class NamespaceCluster extends Rack<Machine> {
 export function baseConfiguration(cluster: NamespaceCluster): string {
   const names = cluster.machines.map((machine) => machine.name).join(' ');
   return `
-primitive fence stonith:fence_rack params socket="${cluster.powerSocket}" \
+primitive fence stonith:fence_rack meta provides=power params socket="${cluster.powerSocket}" \
   pcmk_host_list="${names}" pcmk_host_check=static-list op monitor interval=60s timeout=20s
 primitive vip ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_IP} cidr_netmask=24 nic=eth2 \
   op monitor interval=2s timeout=20s op start interval=0 timeout=20s op stop interval=0 timeout=20s

@@ -181,7 +181,7 @@ export class HoldfastCluster extends ResourceCluster {
         const parameters = assignments({ pcmk_host_list: name, ...bmcParameters(at + 1) });
         return `primitive fence-${name} stonith:fence_ipmilan params ${parameters} op monitor interval=60s timeout=20s`;
       });
-    const device = `primitive fence stonith:${basename(holdfast?.fenceAgent ?? 'fence_rack')} \
+    const device = `primitive fence stonith:${basename(holdfast?.fenceAgent ?? 'fence_rack')} meta provides=power \
 params socket="${this.powerSocket}" pcmk_host_list="${this.machines.map(({ name }) => name).join(' ')}" \
 pcmk_host_check=static-list ${holdfast?.deviceAddress ? `ip=${holdfast.deviceAddress} ` : ''}op monitor interval=60s timeout=20s`;
     return [device];

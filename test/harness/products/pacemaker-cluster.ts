@@ -153,7 +153,11 @@ export class PacemakerCluster extends ResourceCluster {
         pcmk_host_list: hosts,
         pcmk_host_check: 'static-list',
         ...more,
-      });
+      }).replace(
+        '<operations>',
+        // Pacemaker ignores this, and an import needs it.
+        `<meta_attributes id="${id}-meta"><nvpair id="${id}-kind" name="provides" value="power"/></meta_attributes>$&`,
+      );
     if (this.setup.nodes === 2)
       return device('fence-m1', 'm1', { pcmk_delay_base: '5s' }) + device('fence-m2', 'm2');
     return device('fence', this.machines.map(({ name }) => name).join(' '));

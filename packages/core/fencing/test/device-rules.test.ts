@@ -55,7 +55,7 @@ test.each([
 });
 
 test('a host is switched on again with the parameters of the node that does it', () => {
-  const device = `primitive power stonith:fence_power params pcmk_host_list=n1 ${on('n3', 'pcmk_host_list=n2')}`;
+  const device = `primitive power stonith:fence_power meta provides=power params pcmk_host_list=n1 ${on('n3', 'pcmk_host_list=n2')}`;
   const cluster = new PowerCluster(`${device}\n${web()}`, ['n1', 'n2', 'n3']);
   cluster.losePower('n2');
   cluster.run(8000);
@@ -88,10 +88,10 @@ test('a request to unfence does not break a tie', () => {
 
 test('after failed fencing in a tie, the device is checked with its own monitor action and timeout', () => {
   const parameters = 'pcmk_host_list="n1 n2" pcmk_monitor_action=list pcmk_monitor_timeout=45s';
-  const cluster = new ObservedCluster(`primitive power stonith:fence_test params ${parameters}`, [
-    'n1',
-    'n2',
-  ]);
+  const cluster = new ObservedCluster(
+    `primitive power stonith:fence_test meta provides=power params ${parameters}`,
+    ['n1', 'n2'],
+  );
   cluster.fenceWorks = false;
   cluster.kill('n2', true);
   cluster.run(200_000);

@@ -4,7 +4,8 @@ import { type FenceHost, FenceScheduler, fenceDevices, levelsFor, rankHosts } fr
 
 function device(id: string, type: string, params: Record<string, string> = {}): Primitive {
   const pairs = Object.entries(params).map(([name, value]) => ({ name, value }));
-  const parts = { meta: [], params: [{ rules: [], pairs }], utilization: [], operations: [] };
+  const meta = [{ rules: [], pairs: [{ name: 'provides', value: 'power' }] }];
+  const parts = { meta, params: [{ rules: [], pairs }], utilization: [], operations: [] };
   return { kind: 'primitive', id, class: 'stonith', type, ...parts };
 }
 

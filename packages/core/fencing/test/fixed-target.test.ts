@@ -88,7 +88,7 @@ test.each([
   ['own', `pcmk_host_argument=vm guest=n2 ${ALL}`, 'n2'],
   ['own', `pcmk_host_argument=vm domain=n2 ${ALL}`, 'n2'],
 ])('fence_%s with %s fences "%s", also through a template', (agent, parameters, expected) => {
-  const definition = `stonith:fence_${agent} params ${parameters}`;
+  const definition = `stonith:fence_${agent} meta provides=power params ${parameters}`;
   expect(targetsOf(`primitive d ${definition}`)).toBe(expected);
   expect(targetsOf(`rsc_template t ${definition}\nprimitive d @t`)).toBe(expected);
 });
@@ -100,9 +100,11 @@ test.each([
   ['port=vm2 pcmk_host_check=none', 'n2: d n3: d', ''],
   ['port=vm2 pcmk_host_check=none', 'pattern:n.* d', ''],
 ])('a device with %s in the topology %s fences "%s"', (parameters, topology, expected) => {
-  expect(targetsOf(`primitive d stonith:fence_x params ${parameters}\nfencing_topology ${topology}`)).toBe(
-    expected,
-  );
+  expect(
+    targetsOf(
+      `primitive d stonith:fence_x meta provides=power params ${parameters}\nfencing_topology ${topology}`,
+    ),
+  ).toBe(expected);
 });
 
 test('a device does not unfence its own node in place of another', () => {
@@ -110,6 +112,8 @@ test('a device does not unfence its own node in place of another', () => {
 });
 
 test('the target is not passed in a synonym that would override the configured plug', () => {
-  const { devices } = read('primitive d stonith:fence_x params plug=vm2 pcmk_host_list=n2');
+  const { devices } = read(
+    'primitive d stonith:fence_x meta provides=power params plug=vm2 pcmk_host_list=n2',
+  );
   expect(devices[0]?.targetArgument).toBe('plug');
 });

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 const PARTS = {
   web: 'primitive web ocf:test:Dummy',
   idle: 'primitive idle ocf:test:Dummy meta target-role=Stopped',
-  power: 'primitive power stonith:fence_test params ipport=1',
+  power: 'primitive power stonith:fence_test meta provides=power params ipport=1',
   alert: 'alert admins /bin/true',
   option: 'property deletion-protection=true',
 };

@@ -24,7 +24,7 @@ describe('a reference to a secret', () => {
     `primitive db ocf:x:y op monitor interval=10s op_params password=${FILE}`,
     `rsc_template base ocf:x:y params password=lrm://\nprimitive db @base`,
     `primitive db ocf:x:y\ngroup all db params password=${FILE}`,
-    `primitive power stonith:fence_x params password=lrm://`,
+    `primitive power stonith:fence_x meta provides=power params password=lrm://`,
     `alert chat webhook attributes token=${FILE} to ${FILE}`,
     `property witness-object-secret=${FILE}`,
   ])('is accepted once all nodes resolve it: %s', (text) => {
@@ -40,7 +40,10 @@ describe('a reference to a secret', () => {
     [`rsc_defaults password=${FILE}`, 'resolved only in'],
     [`alert chat webhook meta timeout=${FILE}`, 'resolved only in'],
     ['alert chat webhook to lrm://', 'lrm:// is for resources'],
-    [`primitive power stonith:fence_x params pcmk_host_list=${FILE}`, 'the cluster itself reads'],
+    [
+      `primitive power stonith:fence_x meta provides=power params pcmk_host_list=${FILE}`,
+      'the cluster itself reads',
+    ],
     [`primitive vip ocf:holdfast:vip params ip=${FILE}`, 'the cluster itself reads'],
     ['primitive db ocf:x:y params password=secret:file:db', 'must be the whole value'],
     ['primitive db ocf:x:y params password=secret:credential:../db', 'must be the whole value'],

@@ -77,7 +77,7 @@ describe('the loss forecast', () => {
   });
 
   test('does not count on unsafe-recovery in a cluster with fencing, and warns of the option', () => {
-    const device = 'primitive power stonith:fence_test params pcmk_host_list="n2 n3"';
+    const device = 'primitive power stonith:fence_test meta provides=power params pcmk_host_list="n2 n3"';
     const world = new ObservedCluster(`property unsafe-recovery=true\n${device}\n${web()}`, NAMES, (each) => {
       each.forecaster = forecastLoss;
     });

@@ -25,7 +25,7 @@ export function fenceDevice(): Primitive {
     id: 'power',
     class: 'stonith',
     type: 'fence_test',
-    meta: [],
+    meta: [{ rules: [], pairs: [{ name: 'provides', value: 'power' }] }],
     params: [{ id: 'power-params', rules: [], pairs: [{ id: 'p', name: 'ipport', value: '1' }] }],
     utilization: [],
     operations: [],

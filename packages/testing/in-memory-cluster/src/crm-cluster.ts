@@ -8,7 +8,7 @@ import { bootCluster } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 export const NODES = ['n1', 'n2', 'n3'];
-export const FENCING = 'primitive power stonith:fence_test params ipport=1';
+export const FENCING = 'primitive power stonith:fence_test meta provides=power params ipport=1';
 
 /** An in-memory cluster, by default of three nodes, that is configured in crm syntax. */
 export class CrmCluster extends InMemoryWorld {

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { bootCluster } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
-export const POWER = 'primitive power stonith:fence_test params pcmk_host_check=none';
+export const POWER = 'primitive power stonith:fence_test meta provides=power params pcmk_host_check=none';
 
 /** Returns the crm statements for a service that prefers a node. */
 export function serviceOn(id: string, node: string, meta = ''): string {

@@ -14,7 +14,7 @@ const BOOT_MS = 3000;
 
 /** Returns the definition of a device that can fence every node of a `PowerCluster`. */
 export function powerDevice(more = '', id = 'power'): string {
-  return `primitive ${id} stonith:fence_power params ip=bmc pcmk_host_list="n1 n2 n3" ${more}`;
+  return `primitive ${id} stonith:fence_power meta provides=power params ip=bmc pcmk_host_list="n1 n2 n3" ${more}`;
 }
 
 /** A cluster whose fence device knows the power state of each host, and carries out every order that it accepts. */

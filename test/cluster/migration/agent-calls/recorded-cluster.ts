@@ -96,7 +96,7 @@ export class RecordedCluster {
   async #configure(text: string): Promise<void> {
     const cluster = this.#cluster;
     const options = Object.entries(OPTIONS).map((pair) => pair.join('='));
-    const device = `primitive fence stonith:fence_rack params socket=SOCKET pcmk_host_list="m1 m2 m3"`;
+    const device = `primitive fence stonith:fence_rack meta provides=power params socket=SOCKET pcmk_host_list="m1 m2 m3"`;
     const statements = `property ${options.join(' ')}\n${text.includes('stonith:') ? '' : device}\n${text}`;
     const draft = new ConfigurationDraft();
     draft.update(

@@ -9,7 +9,7 @@ const KEEP_REMOVED = 'property stop-orphan-resources=false\n';
 
 /** A fence device that only m2 may use. */
 const device = (parameters: string) => `
-primitive device stonith:fence_recorder ${parameters}
+primitive device stonith:fence_recorder meta provides=power ${parameters}
 location device-on-m2 device rule -inf: #uname ne m2`;
 
 /** Scenarios in which nothing fails by itself: settings, and changes of the configuration. */

@@ -62,7 +62,7 @@ export class ShopCluster extends NamespaceCluster {
     }
     await this.settled();
     await this.configure(`
-primitive power stonith:fence_rack params socket="${this.powerSocket}" \
+primitive power stonith:fence_rack meta provides=power params socket="${this.powerSocket}" \
   pcmk_host_list="${this.machines.map(({ name }) => name).join(' ')}"
 primitive address ocf:holdfast:vip params ip=192.0.2.10 op monitor interval=10s
 primitive web ocf:holdfast:service params command="exec nginx" ready_tcp=127.0.0.1:80 op monitor interval=10s

@@ -1,7 +1,8 @@
 import { clusterWith, configure, serviceOn } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 
-const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none ip=${id}`;
+const device = (id: string) =>
+  `primitive ${id} stonith:fence_test meta provides=power params pcmk_host_check=none ip=${id}`;
 
 /** Returns the fence agent runs against n2, as `ACTION DEVICE`, caused by an operator's request or a cut link. */
 function runsAgainstIdleNode(cause: 'operator' | 'tie', statements: readonly string[]): string[] {

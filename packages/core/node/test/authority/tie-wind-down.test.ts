@@ -2,7 +2,8 @@ import { clusterWith, POWER, serviceOn } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 
 describe('a tie that has ended', () => {
-  const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none ip=${id}`;
+  const device = (id: string) =>
+    `primitive ${id} stonith:fence_test meta provides=power params pcmk_host_check=none ip=${id}`;
 
   test.each([
     ['one attempt', `${device('ipmi')} pcmk_reboot_retries=1`],

@@ -4,7 +4,7 @@ import { compare, ObservedCluster } from './observed-cluster.ts';
 
 const LISTED = 'pcmk_host_list="n1 n2 n3 n4 n5"';
 const STATUS = 'pcmk_host_check=status';
-const DEVICE = 'primitive power stonith:fence_test params ipport=1';
+const DEVICE = 'primitive power stonith:fence_test meta provides=power params ipport=1';
 
 interface Scenario {
   /** Parameters that the device has in both runs. */

@@ -3,7 +3,8 @@ import type { AgentRun, FenceRun } from '@holdfast/ports';
 import { expect, test } from 'vitest';
 
 export const PAIR = ['n1', 'n2'];
-export const DEVICE = 'primitive power stonith:fence_test params pcmk_host_list="n1 n2 n3 n4 n5"';
+export const DEVICE =
+  'primitive power stonith:fence_test meta provides=power params pcmk_host_list="n1 n2 n3 n4 n5"';
 /** The wall clock of the in-memory hosts at time 0, in epoch milliseconds. */
 export const EPOCH_MS = 1_900_000_000_000;
 

@@ -104,7 +104,7 @@ test('files with full host names are stored with node names, and then match', as
     other,
     `node n1.example.com attributes rack=1
     primitive a Dummy
-    primitive pdu stonith:fence_x params pcmk_host_map="n1.example.com:n1.example.com;n9.example.com:9"
+    primitive pdu stonith:fence_x meta provides=power params pcmk_host_map="n1.example.com:n1.example.com;n9.example.com:9"
     location here a 5: n1.example.com
     location ruled a rule 5: #uname eq n2.example.com
     fencing_topology n1.example.com: pdu`,
@@ -122,7 +122,10 @@ test('files with full host names are stored with node names, and then match', as
 test.each(['n1.east.example:1;n1.west.example:2', 'n1:1;n1.west.example:2'])(
   'the namesakes in %s stay apart',
   async (map) => {
-    await succeed('configure', `primitive pdu stonith:fence_x params pcmk_host_map="${map}"`);
+    await succeed(
+      'configure',
+      `primitive pdu stonith:fence_x meta provides=power params pcmk_host_map="${map}"`,
+    );
     expect(text()).toContain(map);
   },
 );

@@ -14,7 +14,7 @@ import { applyEdit, openConfiguration, previewEdit } from '../../src/tasks/edit-
 import { sampleStatus } from '../sample-status.ts';
 
 const configuration = readConfiguration(`
-primitive power stonith:fence_x params ip=bmc1 password=first-secret
+primitive power stonith:fence_x meta provides=power params ip=bmc1 password=first-secret
 primitive app Dummy params command="run --token second-secret --fast"
 primitive news Dummy params command="echo ********2026 --token fifth-secret"
 alert chat webhook to "https://hooks.example/third-secret" to "https://hooks.example/fourth-secret"

@@ -145,7 +145,8 @@ function drawFeatures(random: SeededRandom): Set<Feature> {
 
 function fencingStatements(features: ReadonlySet<Feature>, hosts: readonly string[]): string[] {
   const hostList = `pcmk_host_list="${[...hosts, FOREIGN_MACHINE].join(' ')}" pcmk_host_check=static-list`;
-  const device = (id: string, more = '') => `primitive ${id} stonith:fence_sim params ${hostList} ${more}`;
+  const device = (id: string, more = '') =>
+    `primitive ${id} stonith:fence_sim meta provides=power params ${hostList} ${more}`;
   if (features.has('watchdog only')) return [];
   if (features.has('no fence device')) return ['property fencing-enabled=false'];
   if (features.has('fence device')) return [device('power').replace('fence_sim', SWITCHING_AGENT)];

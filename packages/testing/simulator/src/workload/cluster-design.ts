@@ -95,7 +95,7 @@ function fenceDevice(hostNames: readonly string[]): Primitive {
     id: 'power',
     class: 'stonith',
     type: 'fence_sim',
-    meta: [],
+    meta: [block('power-meta', { provides: 'power' })],
     params: [block('power-params', { pcmk_host_list: hostNames.join(' '), pcmk_host_check: 'static-list' })],
     utilization: [],
     operations: [operation('power-monitor', 'monitor', { interval: '60s', timeout: '20s' })],

@@ -2,7 +2,8 @@ import { clusterWith, configure, forecastLoss, serviceOn } from '@holdfast/in-me
 import { expect, test } from 'vitest';
 import { fenceInput } from '../../../../../adapters/executor/src/fencing/fence-input.ts';
 
-const device = (node: string) => `primitive fence-${node} stonith:fence_test params port=${node}`;
+const device = (node: string) =>
+  `primitive fence-${node} stonith:fence_test meta provides=power params port=${node}`;
 
 test.each([2, 3])('a lost one of %i nodes is fenced only by the device with its port', (size) => {
   const world = clusterWith(size, serviceOn('db', 'n2'), ...['n1', 'n2', 'n3'].map(device));
@@ -39,7 +40,11 @@ test.each([
   ['pcmk_host_list=n2 plug=shop-vm2', 'plug=shop-vm2'],
   ['pcmk_host_map="n2:Shop\\ 2"', 'port=Shop 2'],
 ])('a device with %s names the machine to its agent only as %s', (parameters, line) => {
-  const world = clusterWith(3, serviceOn('db', 'n2'), `primitive vm stonith:fence_test params ${parameters}`);
+  const world = clusterWith(
+    3,
+    serviceOn('db', 'n2'),
+    `primitive vm stonith:fence_test meta provides=power params ${parameters}`,
+  );
   const inputs: unknown[] = [];
   world.onFence = (_, run) => {
     if (run.target !== undefined) inputs.push(fenceInput(run, [run.targetArgument ?? 'port']));
