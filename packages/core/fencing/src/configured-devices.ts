@@ -10,6 +10,7 @@ import { hostAttributes } from './device-rules.ts';
 import {
   blocksNetwork,
   type FenceAgentTraits,
+  isKnownFenceAgent,
   traitsByName,
   traitsWithUnfencing,
 } from './fence-agent-traits.ts';
@@ -62,11 +63,15 @@ export function fenceDevices(
     const { id, class: agentClass, type } = mergeTemplate(primitive, resolved.context);
     if ((agentClass !== 'stonith' && agentClass !== 'fence') || !type) continue;
     if (/^stopped$/i.test(resolved.meta(id).get('target-role') ?? '')) continue;
+    const provides = resolved.meta(id).get('provides');
+    const isUndeclared = !isKnownFenceAgent(type) && provides !== 'power' && provides !== 'unfencing';
+    // The success of such a device may leave the host running, so it confirms nothing (rule 18).
+    const own: FenceAgentTraits =
+      isUndeclared && traitsOf(type).effect === 'power'
+        ? { ...traitsOf(type), effect: 'nothing' }
+        : traitsOf(type);
     const deviceWith = (parameters: ReadonlyMap<string, string>): FenceDevice => {
-      const traits =
-        resolved.meta(id).get('provides') === 'unfencing'
-          ? traitsWithUnfencing(type, traitsOf(type), parameters)
-          : traitsOf(type);
+      const traits = provides === 'unfencing' ? traitsWithUnfencing(type, own, parameters) : own;
       const parts = { agent: type, traits, parameters, timeoutMs, mayBeOlder };
       const device = { ...makeDevice(id, parts), splitsReboot: maySplitReboot && canSplitReboot(parts) };
       return withFixedTarget(withoutForeignPorts(device, nodes), cluster);
@@ -83,6 +88,7 @@ export function fenceDevices(
     const hasRules = !mayBeOlder && members.length > 0 && resolved.possibleParams(id).length > 1;
     devices.push({
       ...deviceWith(resolved.params(id)),
+      ...(isUndeclared && { isUndeclared }),
       ...(hasRules && { byHost: new Map([...members].sort().map(onHost)) }),
     });
   }

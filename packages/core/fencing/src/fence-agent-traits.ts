@@ -84,17 +84,28 @@ const STOPS_HOST: ReadonlySet<string> = new Set(
  */
 const UNDECLARED_FABRIC: ReadonlySet<string> = new Set(['fence_aws_vpc_net']);
 
-/** Returns false if the effect of an agent is only assumed. `fence_dev` is Holdfast's own, for development clusters. */
+/** The agents that switch the outlets of a power distribution unit. A host may have outlets in several of those. */
+const SWITCHES_OUTLETS =
+  /^fence_(apc(_snmp)?|cdu|cyberpower_ssh|eaton_\w+|emerson|eps|ipdu|lindypdu|netio|raritan(_px3)?|tripplite_snmp|wti)$/;
+
+export function switchesOutlets(agent: string): boolean {
+  return SWITCHES_OUTLETS.test(agent);
+}
+
+/** Agents that only pretend to be a power switch, for development clusters and demonstrations. */
+const SIMULATED: ReadonlySet<string> = new Set(['fence_dev', 'fence_dummy']);
+
+/** Returns false if a device must declare the effect of this agent. */
 export function isKnownFenceAgent(agent: string): boolean {
   return (
     Object.hasOwn(KNOWN, agent) ||
     STOPS_HOST.has(agent) ||
     UNDECLARED_FABRIC.has(agent) ||
-    agent === 'fence_dev'
+    SIMULATED.has(agent)
   );
 }
 
-/** Returns an agent's traits from its name alone. An unknown agent is assumed to control power. */
+/** Returns an agent's traits from its name alone. An unknown agent gets those that it has with `provides=power`. */
 export function traitsByName(agent: string): FenceAgentTraits {
   return KNOWN[agent] ?? (UNDECLARED_FABRIC.has(agent) ? SWITCH : POWER);
 }

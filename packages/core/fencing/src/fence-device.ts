@@ -41,6 +41,8 @@ export interface FenceDevice {
   readonly tieMonitorTimeoutMs: number;
   readonly questions: Readonly<Record<'list' | 'status', DeviceQuery>>;
   readonly traits: FenceAgentTraits;
+  /** Set if the agent is unknown, and the device does not declare with `provides` what it cuts off. */
+  readonly isUndeclared?: true;
   /** Devices with a higher priority are tried first. */
   readonly priority: number;
   /** Set if parameters depend on rules: the device as each node runs it. See `deviceOn`. */

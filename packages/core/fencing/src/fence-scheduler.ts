@@ -7,7 +7,7 @@ import type { ConfirmationMethod } from './fence-confirmation.ts';
 import { type FenceDevice, targetCheck, targetCheckMs, targetName } from './fence-device.ts';
 import { FenceLifecycle } from './fence-machine.ts';
 import { type FenceOrder, FenceRequest } from './fence-request.ts';
-import { type DeviceLevel, levelsFor } from './fence-topology.ts';
+import { type DeviceLevel, levelsFor, type TargetState } from './fence-topology.ts';
 import { readDelayByTarget } from './pcmk-parameters.ts';
 
 /** A fence agent run that the caller must execute. */
@@ -51,6 +51,7 @@ export interface FenceSchedulerOptions {
   readonly backOffMaxMs?: number;
   /** Returns the nodes that can run a step against a target, best first. Default: the caller's own node. */
   readonly hostsOf?: (step: FenceStep, target: string) => readonly string[];
+  readonly stateOf?: (target: string) => TargetState;
 }
 
 interface Running {
@@ -79,6 +80,7 @@ export class FenceScheduler {
       backOffMs: 500,
       backOffMaxMs: 30_000,
       hostsOf: () => CALLER,
+      stateOf: () => ({}),
       ...options,
     };
     this.backOff = new BackOff(this.#options.backOffMs, this.#options.backOffMaxMs);
@@ -206,7 +208,8 @@ export class FenceScheduler {
 
   /** Returns the devices that an order would use, grouped by level. */
   levelsOf(tried: TriedOrder): DeviceLevel[] {
-    return levelsFor({ ...tried, levels: this.#levels, devices: this.#devices });
+    const state = this.#options.stateOf(tried.target);
+    return levelsFor({ ...tried, ...state, levels: this.#levels, devices: this.#devices });
   }
 
   takeOutcomes(): readonly FenceOutcome[] {

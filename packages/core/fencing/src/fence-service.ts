@@ -13,6 +13,8 @@ import { type FenceOutcome, FenceScheduler } from './fence-scheduler.ts';
 /** The pause before devices that did not respond are checked again, in milliseconds. */
 const CHECK_PAUSE_MS = 1000;
 
+import type { TargetState } from './fence-topology.ts';
+
 /** What the service needs of its node. */
 export interface ServicePorts extends RunPorts {
   /** Generator of random numbers in [0, 1), for `pcmk_delay_max`. */
@@ -21,6 +23,7 @@ export interface ServicePorts extends RunPorts {
     readonly devices: readonly FenceDevice[];
     readonly topology: readonly FencingLevel[];
     attributesOf(target: string): TriedOrder['attributes'];
+    stateOf(target: string): TargetState;
   };
   /** Says that an order or a check has ended. */
   wake(): void;
@@ -72,6 +75,7 @@ export class FenceService {
     this.runs = new AgentRuns(ports);
     this.#scheduler = new FenceScheduler({
       random: ports.random,
+      stateOf: (target) => ports.setup.stateOf(target),
       hostsOf: (step, target) => {
         const { requester, hasFailed } = this.#orders.get(target) ?? {};
         if (!requester || (hasFailed && requester.mayRetry?.() === false)) return [];

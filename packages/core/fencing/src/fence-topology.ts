@@ -1,12 +1,21 @@
-import { type FencingLevel, isSameNodeName, Pattern } from '@holdfast/model';
+import { FENCE_SBD, type FencingLevel, isSameNodeName, Pattern } from '@holdfast/model';
 import { deviceAgainst } from './device-rules.ts';
+import { switchesOutlets } from './fence-agent-traits.ts';
 import { canConfirm, canFence, type FenceAction, type FenceDevice } from './fence-device.ts';
 
 /** One fencing level. All of its devices must succeed, in order. */
 export type DeviceLevel = readonly FenceDevice[];
 
+/** What the log says about a target, as far as it decides between the levels. */
+export interface TargetState {
+  /** Whether the target may not read a poison pill. */
+  readonly lacksSbd?: boolean;
+  /** Whether it holds a resource that fabric fencing would not release (rule 18). */
+  readonly needsPower?: boolean;
+}
+
 /** The inputs that determine which devices may fence a target. */
-export interface TopologyQuery {
+export interface TopologyQuery extends TargetState {
   readonly target: string;
   /** The target's node attributes, for levels that select targets by attribute. */
   readonly attributes: ReadonlyMap<string, string>;
@@ -18,11 +27,28 @@ export interface TopologyQuery {
 
 /**
  * Returns the levels to try for a target, in order. If the fencing topology has levels for the target, only those are
- * used; otherwise each capable device forms its own level. A level is skipped if one of its devices is missing or
- * cannot confirm the target. Unfencing ignores the topology and uses every device that unfences.
+ * used; otherwise each capable device forms its own level, except that all outlets form one. A level is skipped if one
+ * of its devices is missing or cannot confirm the target. Unfencing ignores the topology and uses every device that
+ * unfences.
  */
 export function levelsFor(query: TopologyQuery): DeviceLevel[] {
-  return candidateLevels(query).filter((level) => query.action === 'on' || hasFencingEffect(level));
+  if (query.action === 'on') return candidateLevels(query);
+  const levels = candidateLevels(query).filter(
+    (level) => hasFencingEffect(level) && !(query.lacksSbd && level.some(({ agent }) => agent === FENCE_SBD)),
+  );
+  // The first success ends the fencing, and that of a fabric would leave those resources blocked.
+  return query.needsPower
+    ? levels.sort((left, right) => Number(cutsPower(right)) - Number(cutsPower(left)))
+    : levels;
+}
+
+export function cutsPower(level: DeviceLevel): boolean {
+  return level.some(({ traits }) => traits.effect === 'power');
+}
+
+/** Returns whether the fencing topology has levels for the target. */
+export function hasTopology(query: TopologyQuery): boolean {
+  return levelsOf(query).length > 0;
 }
 
 /** Returns whether a level really fences. A level that only checks or notifies confirms nothing. */
@@ -36,7 +62,9 @@ function candidateLevels(query: TopologyQuery): DeviceLevel[] {
   if (query.action === 'on' && unfencing.length > 0) return [unfencing];
   const own = levelsOf(query);
   if (own.length === 0) {
-    return able.sort((left, right) => right.priority - left.priority).map((device) => [device]);
+    able.sort((left, right) => right.priority - left.priority);
+    // A host with redundant power supplies keeps running on any one of its outlets.
+    return [...Map.groupBy(able, (device) => switchesOutlets(device.agent) || device).values()];
   }
   const ordered = [...own].sort((left, right) => Number(left.index) - Number(right.index));
   const usable = query.devices.flatMap((device) => deviceAgainst(device, query.target, canConfirm) ?? []);

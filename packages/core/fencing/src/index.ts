@@ -15,5 +15,6 @@ export * from './fence-request.ts';
 export * from './fence-scheduler.ts';
 export * from './fence-service.ts';
 export * from './fence-topology.ts';
+export * from './fencing-decisions.ts';
 export { HostRotation } from './host-rotation.ts';
 export * from './pcmk-parameters.ts';

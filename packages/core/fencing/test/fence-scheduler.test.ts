@@ -2,7 +2,7 @@ import { type Configuration, EMPTY_CONFIGURATION, type FencingLevel, type Primit
 import { describe, expect, test } from 'vitest';
 import { breaksTie, type FenceOrder, FenceScheduler, fenceDevices, readHostMap } from '../src/index.ts';
 
-function device(id: string, params: Record<string, string> = {}, type = 'fence_apc'): Primitive {
+function device(id: string, params: Record<string, string> = {}, type = 'fence_virsh'): Primitive {
   const pairs = Object.entries(params).map(([name, value]) => ({ name, value }));
   const block = { rules: [], pairs };
   return {

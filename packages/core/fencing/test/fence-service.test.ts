@@ -37,7 +37,7 @@ class Node {
   readonly tie = this.#requester(true);
   readonly service = new FenceService({
     self: 'n1',
-    setup: { devices, topology: [], attributesOf: () => new Map() },
+    setup: { devices, topology: [], attributesOf: () => new Map(), stateOf: () => ({}) },
     random: () => 0,
     nowMs: () => this.nowMs,
     term: () => 4,

@@ -6,8 +6,16 @@ import {
   fenceDevices,
   levelsFor,
   serializeDevices,
+  type TargetState,
 } from '@holdfast/fencing';
-import { type Configuration, type FencingLevel, optionValue, unconditionalBlocks } from '@holdfast/model';
+import {
+  type Configuration,
+  type FencingLevel,
+  optionValue,
+  SBD_RECORD_LEVEL,
+  unconditionalBlocks,
+} from '@holdfast/model';
+import { notBehindFabric } from '@holdfast/planning';
 import type { FenceMetadataCache } from './member/fence-metadata-cache.ts';
 import type { Replica } from './replicated/replica.ts';
 
@@ -92,7 +100,19 @@ export class FenceSetup {
   /** Returns the devices that an order would use, by fencing level. */
   levelsOf(target: string, action: FenceAction): DeviceLevel[] {
     const { devices, topology: levels } = this;
-    return levelsFor({ target, action, attributes: this.attributesOf(target), levels, devices });
+    const attributes = this.attributesOf(target);
+    return levelsFor({ target, action, attributes, ...this.stateOf(target), levels, devices });
+  }
+
+  stateOf(target: string): TargetState {
+    const { members, ownershipRecords, featureLevel } = this.#replica.state;
+    // A node that has not said whether it runs sbd, such as a witness, is believed to only while it holds nothing.
+    const runsSbd = members.get(target)?.runsSbd ?? !ownershipRecords.mayHold(target);
+    const hasFabric = this.devices.some(({ traits }) => traits.effect === 'fabric');
+    return {
+      lacksSbd: featureLevel >= SBD_RECORD_LEVEL && !runsSbd,
+      needsPower: hasFabric && notBehindFabric(this.#replica, target).length > 0,
+    };
   }
 
   /** Returns the target's permanent node attributes. As in Pacemaker, transient ones do not select a level. */

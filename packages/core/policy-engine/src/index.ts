@@ -23,4 +23,3 @@ export { failCount } from './steps/fail-counts.ts';
 export { isParameter, parameterDigest } from './steps/parameter-digest.ts';
 export { endingTimeoutMs } from './stop-or-demote-timeout.ts';
 export { unpackCluster } from './unpack/cluster.ts';
-export { configuresUnfencing } from './unpack/unfencing-configured.ts';

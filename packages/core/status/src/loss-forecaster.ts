@@ -5,7 +5,7 @@ import {
   storesNothing,
   WITNESS_OBJECT_LEVEL,
 } from '@holdfast/cluster-state';
-import { type DeviceLevel, type FenceStep, levelSteps } from '@holdfast/fencing';
+import { cutsPower, type DeviceLevel, type FenceStep, levelSteps } from '@holdfast/fencing';
 import type { ClusterInformation } from '@holdfast/model';
 import { notBehindFabric, type PlannerView } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
@@ -297,8 +297,4 @@ export class LossForecaster {
 
 function keyOf({ resource, unpromoted }: LostService): string {
   return unpromoted ? `${resource} promoted` : resource;
-}
-
-function cutsPower(level: DeviceLevel): boolean {
-  return level.some(({ traits }) => traits.effect === 'power');
 }

@@ -42,6 +42,7 @@ import type { StatusView } from './status-view.ts';
 import { ticketReports, withAwaitedTicket } from './tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from './tickets/ticket-warnings.ts';
 import { trackedCheckLosses, trackedCheckWarnings } from './tracked-check-warnings.ts';
+import { undecidedFencing } from './undecided-fencing.ts';
 import {
   fencingWarnings,
   isStoppingAll,
@@ -449,6 +450,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
           'Name only that node in its pcmk_host_list.',
         { resources: [id] },
       );
+  found.push(...undecidedFencing(state.configuration.configuration, hosts));
   for (const { target, targetIncarnation, powerOnError } of state.confirmations.values())
     if (powerOnError !== undefined && (state.members.get(target)?.incarnation ?? 0) <= targetIncarnation)
       warn('POWER_ON_FAILED', `${target} was fenced, but could not be switched on again (${powerOnError}).`, {

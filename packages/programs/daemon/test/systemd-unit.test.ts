@@ -10,6 +10,7 @@ const settingOf = (name: string) => new RegExp(`^${name}=(.*)$`, 'm').exec(unit)
 test('the unit for sbd binds the daemon only once it is enabled, and outlives a stop of the daemon', () => {
   const sbd = readFileSync(new URL('../systemd/holdfast-sbd.service', import.meta.url), 'utf8');
   expect(unit).not.toContain('sbd');
+  expect(sbd).toContain('\nRefuseManualStop=yes\n');
   expect(sbd.match(/^\w+=.*holdfastd.*$/gm)).toEqual([
     'Before=holdfastd.service',
     'RequiredBy=holdfastd.service',

@@ -36,6 +36,7 @@ export const WARNING_LEVELS = {
   NODE_NEVER_JOINED: 'warning',
   POLICY_ENGINE_FAILED: 'warning',
   CONFIGURATION_IGNORED: 'warning',
+  FENCING_UNDECIDED: 'warning',
   SHARED_ADDRESS: 'warning',
   SHARED_DATA: 'warning',
   START_REFUSED: 'warning',

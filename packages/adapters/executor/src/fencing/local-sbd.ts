@@ -23,10 +23,12 @@ const WATCHER = /^sbd: watcher: (\S+) - slot/;
  * Returns why this host might not be reset by a poison pill, or undefined if it would be. `fence_sbd` checks only the
  * disks, and reports success even if no sbd reads them. Never rejects.
  * @param devices the `devices` parameter of `fence_sbd`: paths separated by commas
+ * @param needs how many of them sbd must read
  */
 export async function localSbdProblem(
   devices: string,
   directories: SbdDirectories = {},
+  needs: 'all' | 'half' = 'all',
 ): Promise<string | undefined> {
   const processes = await sbdProcesses(directories.procDirectory ?? '/proc');
   const main = processes.filter(({ title }) => title.startsWith(INQUISITOR));
@@ -38,9 +40,12 @@ export async function localSbdProblem(
   if (problem !== undefined) return `sbd cannot rely on ${watchdog}: ${name} ${problem}`;
   const disks = processes.flatMap(({ title }) => WATCHER.exec(title)?.[1] ?? []);
   const watched = await Promise.all(disks.map(resolvePath));
-  for (const device of devices.split(/[\s,]+/).filter((each) => each !== ''))
-    if (!watched.includes(await resolvePath(device))) return `sbd does not watch ${device} on this node`;
-  return undefined;
+  const wanted = devices.split(/[\s,]+/).filter((each) => each !== '');
+  const paths = await Promise.all(wanted.map(resolvePath));
+  const unwatched = wanted.filter((_, at) => !watched.includes(paths[at] ?? ''));
+  // A pill is written to a majority of the disks, so any half of them has it.
+  const tolerated = needs === 'half' ? wanted.length / 2 : 0;
+  return unwatched.length > tolerated ? `sbd does not watch ${unwatched[0]} on this node` : undefined;
 }
 
 async function sbdProcesses(procDirectory: string): Promise<SbdProcess[]> {

@@ -1,3 +1,4 @@
+import { openFencingDecisions } from '@holdfast/fencing';
 import { ConfigurationDraft, findInBlocks, parseCib, resourcesOf } from '@holdfast/formats';
 import {
   type ClusterInformation,
@@ -121,6 +122,7 @@ export function importCib(cib: Cib, context: CibContext, list: ImportReport): Ci
   const isOld = !/^pacemaker-[34]\./.test(schemaOf(cib.file.text));
   const cluster = importedCluster(draft.configuration(), members, isOld);
   reportDifferences(cluster, reportChange);
+  reportFencingDecisions(cluster, reportChange);
   reportLockUsers(cluster.configuration, reportChange);
   reportTickets(cluster.configuration, status, reportChange);
 
@@ -145,6 +147,13 @@ export function importCib(cib: Cib, context: CibContext, list: ImportReport): Ci
     cib.nodes.some(({ name }) => name === node),
   );
   return { cluster, attributes };
+}
+
+/** Pacemaker guesses in these cases. The import cannot know better, so it leaves them to the operator. */
+function reportFencingDecisions({ configuration, members }: ImportedCluster, report: ReportChange): void {
+  for (const { devices, problem, remedy } of openFencingDecisions(configuration, members))
+    for (const id of devices)
+      report(id, `decide this before you load the configuration: ${problem}; ${remedy}`);
 }
 
 /** Reports the outcome of each object in the CIB, and the errors that would keep the result from being loaded. */

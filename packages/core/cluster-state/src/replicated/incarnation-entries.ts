@@ -1,3 +1,4 @@
+import { SBD_ATTRIBUTE } from '@holdfast/model';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE, refuse, VOID } from './command-outcome.ts';
 import type { MemberRecord } from './member-record.ts';
@@ -39,7 +40,11 @@ export function applyIncarnationEntry(
       });
       return DONE;
     case 'attributes':
-      if (member.status === 'admitted') state.attributes.change(member.name, command.changes);
+      if (member.status !== 'admitted') return DONE;
+      state.attributes.change(member.name, command.changes);
+      // The attributes are dropped when the node is lost, which is when fencing needs this one.
+      if (SBD_ATTRIBUTE in command.changes)
+        state.updateMember(member, { runsSbd: command.changes[SBD_ATTRIBUTE] === 'true' });
       return DONE;
     case 'leaving':
       if (member.status === 'admitted') state.updateMember(member, { leaving: true, demote: command.demote });
@@ -102,7 +107,9 @@ function admit(
     member.status !== 'admitted' &&
     !(member.status === 'left' && state.ownershipRecords.mayHold(member.name));
   const since = wasAway && atMs !== undefined ? { sinceMs: atMs } : {};
-  state.updateMember(member, { status: 'admitted', ...fresh, ...watchdog, ...since });
+  const { runsSbd: _, ...unreported } = member;
+  const known = incarnation === member.incarnation ? member : unreported;
+  state.updateMember(known, { status: 'admitted', ...fresh, ...watchdog, ...since });
   return DONE;
 }
 

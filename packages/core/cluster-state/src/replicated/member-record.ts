@@ -35,6 +35,8 @@ export interface MemberRecord {
   readonly watchdogMs: number | null;
   /** Sequence number of this incarnation's latest watchdog announcement; 0 before the first. */
   readonly watchdogRound: number;
+  /** Whether this incarnation has last reported a running `sbd`; absent if it has not said. From level 11. */
+  readonly runsSbd?: boolean;
   /**
    * Since when the node has been present, in epoch milliseconds. A restart does not reset this unless the node was
    * declared lost first. Absent: long ago, or not recorded.

@@ -64,6 +64,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   DRBD_DISK_DEGRADED: 'warning',
   DRBD_STATE_UNKNOWN: 'warning',
   DRBD_UNFENCED: 'warning',
+  FENCING_UNDECIDED: 'warning',
   DLM_MEMBER_OFFLINE: 'warning',
   TRACKED_CHECK_FAILING: 'warning',
   ADDRESS_SET_INCOMPLETE: 'warning',

@@ -140,8 +140,8 @@ compare(
       [0, 2],
     ],
     [
-      'meta requires takes effect: fabric fencing does not release the resource',
-      'requires=fencing',
+      'meta requires takes effect: fabric fencing releases the resource',
+      'requires=unfencing',
       (meta) => {
         const device =
           'primitive disk stonith:fence_scsi params pcmk_host_list="n1 n2 n3" meta provides=unfencing';
@@ -149,7 +149,7 @@ compare(
         cluster.kill('n1', true);
         return cluster.run(5000, () => cluster.where('web').length > 0);
       },
-      [true, false],
+      [false, true],
     ],
     [
       'meta collocated takes effect: the members of a group part',

@@ -1,5 +1,12 @@
 import { provesStopped, type ReportedState } from '@holdfast/cluster-state';
-import { findingsFromText, type ResourceHistory, UNREADY_ATTRIBUTE } from '@holdfast/model';
+import {
+  FENCE_SBD,
+  findingsFromText,
+  type ResourceHistory,
+  SBD_ATTRIBUTE,
+  SBD_RECORD_LEVEL,
+  UNREADY_ATTRIBUTE,
+} from '@holdfast/model';
 import type { ClusterViewOptions } from './cluster-view.ts';
 import type { NodeRestriction } from './node-restrictions.ts';
 
@@ -18,6 +25,23 @@ export function readinessRestrictions(sources: Sources): NodeRestriction[] {
         ...(state !== 'unready' && { isAhead: true }),
       };
     }),
+  );
+}
+
+/** Keeps resources off the nodes that a poison pill would not reset, because they could not fail over from there. */
+export function sbdRestrictions(sources: Sources): NodeRestriction[] {
+  const { state, facts } = sources;
+  const all = [...facts.primitives];
+  const isUsed = ([id, { primitive }]: (typeof all)[number]) =>
+    primitive.type === FENCE_SBD && facts.resolved.meta(id).get('target-role')?.toLowerCase() !== 'stopped';
+  if (state.featureLevel < SBD_RECORD_LEVEL || !all.some(isUsed)) return [];
+  const obstacle = 'it has not reported a working sbd';
+  return [...currentReports(sources)].flatMap(([node, { attributes }]) =>
+    (attributes[SBD_ATTRIBUTE] ?? 'false') !== 'false' || state.members.get(node)?.witness
+      ? []
+      : all.flatMap(([resource, { primitive }]) =>
+          primitive.class === 'stonith' ? [] : ({ node, kind: 'unready', resource, obstacle } as const),
+        ),
   );
 }
 

@@ -3,6 +3,7 @@ import {
   type Configuration,
   type ConfiguredNode,
   isReplicationRecord,
+  SBD_ATTRIBUTE,
   UNREADY_ATTRIBUTE,
 } from '@holdfast/model';
 
@@ -15,6 +16,7 @@ const BUILT_IN_NAMES = new Set([
   'terminate',
   'site-name',
   'resource-discovery-enabled',
+  SBD_ATTRIBUTE,
   UNREADY_ATTRIBUTE,
 ]);
 /** Configuration fields that name a node attribute, in rules, colocations and fencing levels. */

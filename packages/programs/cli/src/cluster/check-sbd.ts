@@ -44,7 +44,7 @@ function shortMsgwait(disk: string, watchdog: number, msgwait: number): Finding 
     level: msgwait <= watchdog ? 'problem' : 'advice',
     subject,
     text: `the msgwait of ${disk} (${msgwait}s) is less than twice its watchdog timeout (${watchdog}s): ${risk}`,
-    action: `stop the cluster and sbd on all nodes, then run: sbd -d ${disk} -1 ${watchdog} -4 ${2 * watchdog} create`,
+    action: `disable holdfastd and holdfast-sbd on all nodes, reboot them, and run: sbd -d ${disk} -1 ${watchdog} -4 ${2 * watchdog} create`,
   };
 }
 

@@ -12,6 +12,7 @@ import { systemctlQuery } from '../machines/host-unit-risks.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { ReadinessWatcher } from '../readiness/readiness-watcher.ts';
 import { FILES_PROTOCOL } from '../readiness/same-files.ts';
+import { SbdWatcher } from '../readiness/sbd-watcher.ts';
 import { TimerRecordCleaner } from '../readiness/timer-record-cleaner.ts';
 import { UnitWatcher } from '../readiness/unit-watcher.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
@@ -138,6 +139,10 @@ export class Observers {
         new TimerRecordCleaner({ seen, isLeader, onError: (error) => options.faults.report(TIMERS, error) }),
       ],
       [READINESS, this.readiness],
+      [
+        READINESS,
+        new SbdWatcher({ seen, featureLevel: () => core.inspect().featureLevel, onError: onReadinessError }),
+      ],
       ['the check of the certificate', certificateWatcher(options)],
       ['gossip', options.faults],
     ];

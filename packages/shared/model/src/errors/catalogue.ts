@@ -304,6 +304,12 @@ export const CATALOGUE = {
       '{node} --powered-off --reason TEXT',
     exitCode: EXIT.error,
   },
+  FENCING_UNDECIDED: {
+    what: '{problem}',
+    why: 'a wrong guess would let resources run twice, so nothing was applied',
+    action: '{remedy}',
+    exitCode: EXIT.configuration,
+  },
   FENCING_REFUSED: {
     what: 'cannot confirm that {node} is fenced: {problem}',
     why: 'a node that is in contact with the cluster is not powered off',

@@ -1,7 +1,16 @@
 import { resourceIdOf } from '../values/instance-id.ts';
+import { privateAttribute } from '../values/node-attribute.ts';
 
 /** The fence agent that writes a poison pill to a shared disk, where the target's `sbd` reads it. */
 export const FENCE_SBD = 'fence_sbd';
+
+/**
+ * The transient attribute in which a node says whether its `sbd` would act on a poison pill: `true` or `false`, or
+ * `unused` if no device would send it one.
+ */
+export const SBD_ATTRIBUTE = privateAttribute('sbd');
+/** Lowest feature level at which nodes set that attribute, and the log keeps it beyond the loss of the node. */
+export const SBD_RECORD_LEVEL = 11;
 
 /** The parts of a status report that `mayMissPoisonPill` reads. */
 interface PoisonPillStatus {

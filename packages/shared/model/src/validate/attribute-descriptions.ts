@@ -186,18 +186,18 @@ it fails over without either, and may run on both sides of a network partition. 
   },
   requires: {
     values: '`fencing` or `unfencing`',
-    byDefault: '`fencing`, or `unfencing` if the configuration uses it',
+    byDefault: '`fencing`',
     meaning: `The kind of fencing after which the resource may fail over. With \`fencing\`, the lost node must have been powered off
 or reset. With \`unfencing\`, it is enough that a [fabric device](../fencing.md#fence-by-storage-or-network) has cut the node off.
 Such a resource starts on a node only after that node has been unfenced. Pacemaker's values \`nothing\` and \`quorum\` have no effect.`,
-    example: `${WEB} meta requires=fencing`,
+    example: `${WEB} meta requires=unfencing`,
   },
   provides: {
     values: '`unfencing` or `power`',
     byDefault: 'none',
     meaning: `\`unfencing\` marks a fence device as a fabric device, which cuts a node off from storage or a network
-and leaves it running. The cluster calls the device's \`on\` action to let a node back in. \`power\` tells
-\`holdfast cluster check\` that an agent which it does not know stops the host.`,
+and leaves it running. The cluster calls the device's \`on\` action to let a node back in. \`power\` says that
+the agent stops the host. A device must have one of the two unless Holdfast knows its agent.`,
     example:
       'primitive disks stonith:fence_scsi params devices=/dev/sdb pcmk_host_list="n1 n2 n3" \\\n  meta provides=unfencing',
   },

@@ -4,6 +4,7 @@ import {
   fenceDevice,
   forecastLoss,
   InMemoryWorld,
+  POWER,
   primitive,
   service,
 } from '@holdfast/in-memory-cluster';
@@ -37,7 +38,7 @@ function cluster(options: Record<string, string> = {}): { world: InMemoryWorld; 
     meta: [pairs(`${id}-meta`, { requires })],
   });
   const resources = [
-    { ...fenceDevice(), type: 'fence_scsi' },
+    { ...fenceDevice(), type: 'fence_scsi', meta: [] },
     needing('disk', 'unfencing'),
     needing('ip', 'fencing'),
   ];
@@ -82,14 +83,15 @@ describe.each(['fence_scsi', 'fence_own_switch'])('%s with provides=unfencing', 
   const device = `primitive port stonith:${agent} params pcmk_host_list="n1 n2 n3" meta provides=unfencing`;
 
   test.each([
-    ['a resource behind the fabric', '', NAMES, { quorum: true, proof: true }],
+    ['a resource behind the fabric', 'meta requires=unfencing', NAMES, { quorum: true, proof: true }],
+    ['a resource that does not say what it requires', '', NAMES, { quorum: true, proof: false }],
     [
       'a resource that works without the fabric',
       'meta requires=fencing',
       NAMES,
       { quorum: true, proof: false },
     ],
-    ['one of two nodes', '', PAIR, { quorum: false, proof: true }],
+    ['one of two nodes', 'meta requires=unfencing', PAIR, { quorum: false, proof: true }],
   ])('has a forecast for %s that comes true', (_, meta, nodes, forecast) => {
     const world = new ObservedCluster(`${device}\n${web(meta)}`, nodes, (each) => {
       each.forecaster = forecastLoss;
@@ -98,6 +100,16 @@ describe.each(['fence_scsi', 'fence_own_switch'])('%s with provides=unfencing', 
     world.kill('n1', true);
     expect(world.run(120_000, () => world.where('web').length > 0)).toBe(forecast.quorum && forecast.proof);
   });
+});
+
+test('a power device goes before a fabric device that would not release everything', () => {
+  const world = new ObservedCluster(
+    `primitive port stonith:fence_scsi params pcmk_host_list="n1 n2 n3" meta provides=unfencing
+    ${POWER}\nfencing_topology n1: port power\n${web('')}`,
+    NAMES,
+  );
+  world.kill('n1', true);
+  expect(world.run(120_000, () => world.where('web').length > 0)).toBe(true);
 });
 
 test('a node that was fenced without a reboot stops its instance of a clone that was deleted meanwhile', () => {

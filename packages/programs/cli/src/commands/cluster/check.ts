@@ -70,8 +70,9 @@ export class ClusterCheck extends PreviewableCommand {
       agents: await client.checkAgents(agents, { timeoutMs: AGENTS_TIMEOUT_MS }),
     };
     const findings = checkCluster({ status, machines, ...checked, ...settings });
+    const hosts = status.nodes.flatMap(({ name, witness }) => (witness ? [] : name));
     if (configuration)
-      findings.push(...checkFenceKinds(configuration), ...(await checkSbdTimeouts(configuration)));
+      findings.push(...checkFenceKinds(configuration, hosts), ...(await checkSbdTimeouts(configuration)));
     if (trial && configuration) findings.push(...checkFenceTimeouts(trial, configuration));
     for (const finding of findings) this.#printFinding(finding);
     if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
