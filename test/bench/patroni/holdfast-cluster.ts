@@ -36,7 +36,10 @@ export class HoldfastCluster implements ManagedCluster {
     await this.#cluster.open(3, { ...SHIPPED_TIMING, silenceToleranceMs: this.#toleranceMs });
     await this.#database.prepare(this.#cluster);
     // Patroni moves no virtual IP, and the client needs none because it finds the primary by itself.
-    const statements = `${baseConfiguration(this.#cluster)}${this.#database.configuration}`.split('\n');
+    const statements = `${baseConfiguration(this.#cluster)}${this.#database.configuration}`
+      // This mode corresponds to Patroni's synchronous_mode.
+      .replace('ocf:holdfast:postgres params', '$& synchronous=on')
+      .split('\n');
     await this.#cluster.configure(statements.filter((each) => !/\bvip\b/.test(each)).join('\n'));
     this.#cluster.observer?.stop();
   }
