@@ -128,6 +128,7 @@ describe.skipIf(reason)('an existing MySQL server without GTIDs', () => {
     await Promise.all(cluster.machines.map((each) => sql(each, 'set persist long_query_time = 7')));
     await until('the switchover', 60_000, () => holdfast(switchover));
     expect(await sql(replica, 'select @@read_only, round(@@long_query_time)')).toBe('0\t7');
+    await Promise.all(cluster.machines.map((each) => sql(each, 'reset persist long_query_time')));
   });
 
   test('restarts a killed replica read-only despite SET PERSIST, and keeps its relay log', async () => {
