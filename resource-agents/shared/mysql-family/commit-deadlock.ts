@@ -74,13 +74,29 @@ export async function admitReplicas(
   { waiting, acknowledging }: ReplicationState,
   reports: readonly replication.CopyReport[],
 ): Promise<void> {
-  const hasCandidate = reports.some(({ role }) => role !== 'primary' && role !== 'stopped');
-  if (waiting === 0 || acknowledging > 0 || !hasCandidate) return;
+  if (waiting === 0 || acknowledging > 0 || !hasCandidate(reports)) return;
   const isLockedOut = await new Sql(context, ownAddress(context)).query('select 1 as one', LOGIN_MS).then(
     () => false,
     (error) => error instanceof TooManyConnectionsError || !(error instanceof AnsweredError),
   );
   if (isLockedOut) await abandonCommits(context, 'keep the replicas from logging in', ADMISSION_MS);
+}
+
+/** Does the same for a primary that has no connection left for the agent either. Returns true if it has ended commits. */
+export async function admitReplicasUnseen(
+  context: Context,
+  reports: readonly replication.CopyReport[],
+): Promise<boolean> {
+  if (!hasCandidate(reports)) return false;
+  const sessions = await listSessions(reservedSessions(context).control).catch(() => []);
+  const hasReplica = sessions.some(({ command }) => command.startsWith('Binlog Dump'));
+  if (hasReplica || !sessions.some(isAwaitingReplica)) return false;
+  await abandonCommits(context, 'have used up all connections', ADMISSION_MS);
+  return true;
+}
+
+function hasCandidate(reports: readonly replication.CopyReport[]): boolean {
+  return reports.some(({ role }) => role !== 'primary' && role !== 'stopped');
 }
 
 /**

@@ -10,7 +10,13 @@ import { modeOf, noteReplicas } from '../database/synchronous-mode.ts';
 import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
-import { admitReplicas, closeReservedSessions, endLockout, reserveSessions } from './commit-deadlock.ts';
+import {
+  admitReplicas,
+  admitReplicasUnseen,
+  closeReservedSessions,
+  endLockout,
+  reserveSessions,
+} from './commit-deadlock.ts';
 import { consumeSavedProof, hasProof, saveProofForRestart } from './completeness.ts';
 import { hasDatabase, isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
 import {
@@ -186,6 +192,9 @@ export class Instance {
       try {
         return await readReplicationState(this.sql);
       } catch (error) {
+        const isFull = error instanceof TooManyConnectionsError && wasWritable(context);
+        if (isFull && (await admitReplicasUnseen(context, await this.board.reports())))
+          return readReplicationState(this.sql);
         const isFinal = error instanceof RefusedError || serverProcess(context).find() === undefined;
         if (isFinal) throw error;
         if (wasWritable(context) && (await endLockout(context))) return readReplicationState(this.sql);

@@ -111,6 +111,13 @@ describe.each(ENGINES)('a $name primary at the defaults that loses all replicas'
         (error) => /too many|connection slots/i.test(String(error)),
       ),
     );
+    // This takes the last connection, which the server reserves for an administrator, away from the agent.
+    const occupy = () => cluster.query(primary, 'select sleep(600)').catch(String);
+    if (engine !== postgres)
+      await until('a refused agent', 60_000, async () => {
+        void occupy();
+        return (await cluster.command(primary, 'db status')).includes('reserved for administrators');
+      });
     await expectRecoveryInPlace(count, pid);
     stop();
     if (engine !== postgres) await cluster.query(primary, 'set global max_connections = 151');

@@ -183,7 +183,8 @@ export class TestedCluster extends DatabaseCluster {
   }
 
   async bringBack(nodes: readonly Machine[]): Promise<void> {
-    for (const node of nodes) await this.command(node, `node online ${node.name}`);
+    const [operator] = this.cluster.machines.filter(({ poweredOn }) => poweredOn);
+    for (const node of nodes) await this.command(operator ?? node, `node online ${node.name}`);
   }
 
   /** Leaves a node whose server is down as a replacement host would be: without any data. */
