@@ -3,7 +3,7 @@ import { CACHE_ONLY, isRedisAgent, isShellTrue, isTrue, OCF, resourceIdOf } from
 import type { AgentRun } from '@holdfast/ports';
 import type { Invocation, ProcedureContext, ProcedureReport } from '../agents/invocation.ts';
 import { type RedisFiles, readRedisFiles } from './redis-files.ts';
-import { RedisRecords } from './redis-records.ts';
+import { RECORD_SET, RedisRecords } from './redis-records.ts';
 import { queryRedisServer, type RedisServer } from './redis-server.ts';
 import { readRedisSettings } from './redis-settings.ts';
 
@@ -120,7 +120,7 @@ class RedisGuard {
   }
 
   #chooseNode(node: string): string {
-    return `choose another primary with "holdfast configure property ${this.#records.primaryOption}=${node}"`;
+    return `choose another primary with "holdfast configure property ${RECORD_SET}: ${this.#records.primaryOption}=${node}"`;
   }
 
   /** Compares the nodes before the first promotion, and records the one with data as the primary. */

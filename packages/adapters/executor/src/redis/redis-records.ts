@@ -5,7 +5,8 @@ export type Holding = 'empty' | 'data' | 'serving';
 
 const NOT_FOUND = 105;
 /** The set in which `ocf:heartbeat:redis` keeps its record. */
-const SET = ['--type', 'crm_config', '--set-name', 'redis_replication'];
+export const RECORD_SET = 'redis_replication';
+const SET = ['--type', 'crm_config', '--set-name', RECORD_SET];
 
 /** What the cluster knows about the data of one Redis resource. Every method throws if the cluster does not answer. */
 export class RedisRecords {
