@@ -22,6 +22,8 @@ export interface PlannedCost {
   readonly kind: CostKind;
   /** The tables, slots or settings concerned. */
   readonly names: readonly string[];
+  /** The kinds that the resource declares disposable already. */
+  readonly disposable?: readonly CostKind[];
 }
 
 /** A replicated database before a planned change. */
@@ -64,7 +66,8 @@ export function plannedCosts(
   const disposable = disposableKinds(parameter('disposable'));
   const costs = LOCAL_DATA_KINDS.flatMap((kind): PlannedCost[] => {
     const names = new Set(lost.filter((each) => each.kind === kind).map(({ name }) => name));
-    return names.size === 0 || disposable.includes(kind) ? [] : [{ database, kind, names: [...names] }];
+    if (names.size === 0 || disposable.includes(kind)) return [];
+    return [{ database, kind, names: [...names], disposable }];
   });
   const waits =
     blocksCommits(parameter, record, reports, nowMs, absent) &&
@@ -115,13 +118,21 @@ export function consentError(
   return new HoldfastError('CONSENT_REQUIRED', {
     problem: open.map(describeCost).join('; '),
     kinds: COST_KINDS.filter((each) => costs.some(({ kind }) => kind === each)).join(','),
-    alternative: open.map(alternativeTo).join('; '),
+    alternative: [...new Set(open.map((each) => alternativeTo(each, open)))].join('; '),
   });
 }
 
-function alternativeTo({ database, kind }: PlannedCost): string {
+function alternativeTo(
+  { database, kind, disposable = [] }: PlannedCost,
+  all: readonly PlannedCost[],
+): string {
   if (kind === 'waiting-writes')
     return `continue on one disk with: holdfast ${oneDiskCommand(database).join(' ')}`;
   if (kind === 'settings') return 'give every node the same settings, as holdfast db settings does';
-  return `declare the data disposable with: holdfast resource param ${database} set disposable ${kind}`;
+  // The command replaces the whole list.
+  const added = all.filter((each) => each.database === database && each.kind !== 'settings');
+  const kinds = LOCAL_DATA_KINDS.filter(
+    (each) => disposable.includes(each) || added.some((cost) => cost.kind === each),
+  );
+  return `declare the data disposable with: holdfast resource param ${database} set disposable ${kinds.join()}`;
 }

@@ -70,6 +70,13 @@ describe('planned work', () => {
     expect(consentError(found, ['unlogged-tables', 'waiting-writes'])).toBeUndefined();
   });
 
+  test('names one declaration that covers its data and keeps what is disposable already', () => {
+    const found = costs(reportsWith([TABLE, SLOT], []), { demotes: true }, { disposable: 'settings' });
+    expect(consentError(found)?.action?.match(/set disposable [\w,-]+/g)).toEqual([
+      'set disposable unlogged-tables,logical-slots,settings',
+    ]);
+  });
+
   test('is preceded by a warning only for a replica that lacks a setting', () => {
     expect(reports.map((each) => replicaWarnings(each, reports))).toEqual([
       [],
