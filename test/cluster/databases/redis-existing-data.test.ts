@@ -28,14 +28,12 @@ describe.skipIf(reason)('the Redis example beside existing data', () => {
   const cluster = new NamespaceCluster();
   let m1: Machine;
   let m2: Machine;
-  /** Each test has a resource of its own, because the records of a deleted one stay. */
-  let id = '';
-  let count = 0;
+  /** Each test deletes the resource, so the next one shows that no record of it has remained. */
+  const id = 'cache';
 
   const redis = async (machine: Machine, command: string) =>
     (await machine.script(`REDISCLI_AUTH=Cache-1 redis-cli ${command}`)).trim();
   const prepare = async (appendOnly = 'yes') => {
-    id = `cache${++count}`;
     for (const machine of cluster.machines) {
       writeFileSync(join(machine.disk, 'redis.conf'), `${SETTINGS}appendonly ${appendOnly}\n`);
       await machine.script('rm -rf /srv/redis /run/redis; install -d -o redis /srv/redis /run/redis');
@@ -52,7 +50,7 @@ describe.skipIf(reason)('the Redis example beside existing data', () => {
   };
   const load = (edit = (text: string) => text) => {
     const [statements = ''] = /^primitive cache .*?^clone .*?$/ms.exec(readFileSync(EXAMPLE, 'utf8')) ?? [];
-    const own = statements.replace('{config}', '/srv/redis.conf').replaceAll(' cache', ` ${id}`);
+    const own = statements.replace('{config}', '/srv/redis.conf');
     return cluster.configure(edit(own));
   };
   const follows = async (machine: Machine) =>
@@ -172,7 +170,7 @@ describe.skipIf(reason)('the Redis example beside existing data', () => {
     await m1.script('rm -r /srv/redis/*');
     await m1.holdfast(`resource start ${id}s`);
     await expectRefusal(/the last primary has no append-only file/);
-    await m1.holdfast(`configure property ${id}_REPL_INFO=m2`);
+    await m1.holdfast(`configure property redis_replication: ${id}_REPL_INFO=m2`);
     await cleanUp();
     expect(await replicated()).toEqual(['m1', 'm1']);
   });
@@ -186,8 +184,19 @@ describe.skipIf(reason)('the Redis example beside existing data', () => {
     await leaveData(other);
     await m1.holdfast(`resource start ${id}s`);
     await expectRefusal(/the last primary is empty, but m\d has data/);
-    await m1.holdfast(`configure property ${id}_REPL_INFO=${other.name}`);
+    await m1.holdfast(`configure property redis_replication: ${id}_REPL_INFO=${other.name}`);
     expect(await replicated()).toEqual([other.name, other.name]);
+  });
+
+  test('restarts after every key has been deleted', async () => {
+    await prepare();
+    await leaveData(m2);
+    await load();
+    await replicated();
+    for (const command of ['set more 1', 'flushall', 'bgrewriteaof']) await redis(m2, command);
+    await until('the file', 20_000, async () => /aof_rewrite_in_progress:0/.test(await redis(m2, 'info')));
+    await m1.holdfast(`resource restart ${id}s`, 180_000);
+    expect(await replicated()).toEqual(['', '']);
   });
 
   const unsafe = (text: string) => text.replace(/wait_last_known_master=true|migration-threshold=1/g, '');
@@ -204,8 +213,8 @@ describe.skipIf(reason)('the Redis example beside existing data', () => {
   test('starts with unsafe settings if it has had a primary under Pacemaker or an earlier version', async () => {
     await prepare('no');
     for (const machine of [m1, m2]) await leaveData(machine);
-    await m1.holdfast(`crm configure property '$id=redis_replication' ${id}_REPL_INFO=m2`);
-    await load((text) => text.replace('migration-threshold=1', ''));
+    const record = `property redis_replication: ${id}_REPL_INFO=m2`;
+    await load((text) => `${text.replace('migration-threshold=1', '')}\n${record}`);
     expect(await replicated()).toEqual(['m2', 'm2']);
   });
 });

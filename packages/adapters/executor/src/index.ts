@@ -4,6 +4,7 @@ export { AgentLocator } from './agents/agent-locator.ts';
 export { missingAgents } from './agents/missing-agents.ts';
 export { isInUse } from './agents/run-folder.ts';
 export { createHostExecutor, type HostExecutor, type HostExecutorOptions } from './host-executor.ts';
+export { staleRedisRecords } from './redis/redis-records.ts';
 export { readRedisSettings } from './redis/redis-settings.ts';
 export { readSecret } from './secrets/read-secret.ts';
 export { resolveSecrets } from './secrets/resolve-secrets.ts';

@@ -11,8 +11,8 @@ import type { AgentRun } from '@holdfast/ports';
 import type { Invocation } from './invocation.ts';
 
 /**
- * Returns the procedure for a promotion of `ocf:linbit:drbd`, or undefined for any other run. The agent promotes whatever
- * DRBD's settings are, and with DRBD's defaults that can be a disk which has missed writes.
+ * Returns the procedure for a promotion of `ocf:linbit:drbd`, or undefined for any other run. The agent promotes
+ * whatever DRBD's settings are, and with DRBD's defaults that can be a disk which has missed writes.
  */
 export function drbdPromotion({ provider, type, operation, attributes }: AgentRun): Invocation['procedure'] {
   if (provider !== 'linbit' || type !== 'drbd' || operation !== 'promote') return undefined;

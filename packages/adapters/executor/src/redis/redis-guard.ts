@@ -59,7 +59,18 @@ class RedisGuard {
       (error: Error) => `its data cannot be checked: ${error.message}`,
     );
     if (refusal !== undefined) return { code: OCF.error, exitReason: refusal, stdout: '', stderr: '' };
-    return this.#context.execute([operation], { isRepeatable: false });
+    const result = await this.#context.execute([operation], { isRepeatable: false });
+    // Without this report, the earlier one stands, which at worst holds up a promotion.
+    if (result.code === OCF.ok && operation !== 'demote') await this.#reportServer().catch(() => undefined);
+    return result;
+  }
+
+  /** Corrects the report of an admitted node. Its append-only file is not empty even if every key has been deleted. */
+  async #reportServer(): Promise<void> {
+    if ((await this.#records.primary()) === undefined || !(await this.#records.isAdmitted(this.#node)))
+      return;
+    if (this.#run.operation === 'promote') return this.#records.report('serving');
+    if ((await this.#inspect()).server?.mayHaveKeys === false) await this.#records.report('empty');
   }
 
   async #refusal(): Promise<string | undefined> {
@@ -111,7 +122,10 @@ class RedisGuard {
   /** Data can be put on another node while the resource is stopped, as after a trial with empty instances. */
   async #emptyPrimary(): Promise<string | undefined> {
     if ((await this.#inspect()).hasData) return undefined;
-    const others = [...(await this.#records.reports())].filter(([node]) => node !== this.#node);
+    const reports = await this.#records.reports();
+    // The others have followed this server since they reported.
+    if (reports.get(this.#node) === 'serving') return undefined;
+    const others = [...reports].filter(([node]) => node !== this.#node);
     const [holder] = others.find(([, holding]) => holding !== 'empty') ?? [];
     return (
       holder &&

@@ -1,3 +1,4 @@
+import { type Configuration, primitivesOf } from '@holdfast/model';
 import type { ProcedureContext } from '../agents/invocation.ts';
 
 /** What a node has found in its Redis instance. `serving` is data in a server that already runs as a primary. */
@@ -7,6 +8,28 @@ const NOT_FOUND = 105;
 /** The set in which `ocf:heartbeat:redis` keeps its record. */
 export const RECORD_SET = 'redis_replication';
 const SET = ['--type', 'crm_config', '--set-name', RECORD_SET];
+
+/** Returns the arguments of `crm_attribute` that name each record whose resource has been deleted. */
+export function staleRedisRecords({ options, nodes, resources }: Configuration): string[][] {
+  const records = options.find(({ id }) => id === RECORD_SET)?.pairs ?? [];
+  if (records.length === 0) return [];
+  const ids = new Set(resources.flatMap(primitivesOf).map(({ id }) => id));
+  const stale = records.flatMap(({ name = '' }) => {
+    const id = /^(.+)(?:_REPL_INFO|-data-status)$/.exec(name)?.[1];
+    return id === undefined || ids.has(id) ? [] : name;
+  });
+  const ofNodes = nodes.flatMap(({ name: node, attributes }) =>
+    attributes
+      .flatMap(({ pairs }) => pairs)
+      .flatMap(({ name = '' }) => (stale.includes(name) ? [attributeOf(node, name)] : [])),
+  );
+  // The options go last, because the attributes are found through them.
+  return [...ofNodes, ...stale.map((name) => [...SET, '--name', name])];
+}
+
+function attributeOf(node: string, name: string): string[] {
+  return ['--node', node, '--lifetime', 'forever', '--name', name];
+}
 
 /** What the cluster knows about the data of one Redis resource. Every method throws if the cluster does not answer. */
 export class RedisRecords {
@@ -39,12 +62,12 @@ export class RedisRecords {
 
   /** Whether a node's data is that of this resource, so that a primary may replace it. */
   async isAdmitted(node: string): Promise<boolean> {
-    return (await this.#read(this.#attributeOf(node))) !== undefined;
+    return (await this.#read(attributeOf(node, this.#checked))) !== undefined;
   }
 
   async admit(node: string): Promise<void> {
     await this.#run('crm_attribute', [...SET, '--name', this.#checked, '--update', 'checked']);
-    await this.#run('crm_attribute', [...this.#attributeOf(node), '--update', 'checked']);
+    await this.#run('crm_attribute', [...attributeOf(node, this.#checked), '--update', 'checked']);
   }
 
   async report(holding: Holding): Promise<void> {
@@ -56,10 +79,6 @@ export class RedisRecords {
     const output = await this.#run('attrd_updater', ['--name', `data-of-${this.#id}`, '--query', '--all']);
     const found = [...(output ?? '').matchAll(/host="([^"]+)" value="(\w+)"/g)];
     return new Map(found.map(([, node = '', holding = '']) => [node, holding]));
-  }
-
-  #attributeOf(node: string): string[] {
-    return ['--node', node, '--lifetime', 'forever', '--name', this.#checked];
   }
 
   async #read(place: readonly string[]): Promise<string | undefined> {

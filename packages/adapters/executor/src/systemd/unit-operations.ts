@@ -37,7 +37,9 @@ export interface UnitOutcome extends Partial<UnitVerdict> {
   readonly remark?: string;
 }
 
-/** The operations that units support. The unit's state decides the result: systemctl only reports that a job has ended. */
+/**
+ * The operations that units support. The unit's state decides the result: systemctl only reports that a job has ended.
+ */
 export const UNIT_OPERATIONS: Readonly<Record<string, (operation: UnitOperation) => Promise<UnitOutcome>>> = {
   start,
   stop,

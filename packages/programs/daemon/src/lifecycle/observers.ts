@@ -11,8 +11,8 @@ import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { systemctlQuery } from '../machines/host-unit-risks.ts';
 import type { NodeCore } from '../member/node-core.ts';
 import { ReadinessWatcher } from '../readiness/readiness-watcher.ts';
+import { RecordCleaner } from '../readiness/record-cleaner.ts';
 import { FILES_PROTOCOL } from '../readiness/same-files.ts';
-import { TimerRecordCleaner } from '../readiness/timer-record-cleaner.ts';
 import { UnitWatcher } from '../readiness/unit-watcher.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
 import { readBootId } from './boot-id.ts';
@@ -20,7 +20,7 @@ import type { MemberOptions } from './member-options.ts';
 import type { Observer } from './observer.ts';
 
 const UNITS = 'the check of systemd units';
-const TIMERS = 'the records of timers';
+const RECORDS = 'the records of deleted resources';
 const READINESS = 'the checks of readiness';
 /** How long a background check waits for systemd or a peer. Nobody waits for its result. */
 const CHECK_TIMEOUT_MS = 20_000;
@@ -134,8 +134,8 @@ export class Observers {
       ['the DRBD watcher', new DrbdWatcher({ seen, runner })],
       [UNITS, units],
       [
-        TIMERS,
-        new TimerRecordCleaner({ seen, isLeader, onError: (error) => options.faults.report(TIMERS, error) }),
+        RECORDS,
+        new RecordCleaner({ seen, isLeader, onError: (error) => options.faults.report(RECORDS, error) }),
       ],
       [READINESS, this.readiness],
       ['the check of the certificate', certificateWatcher(options)],
