@@ -21,7 +21,10 @@ const NO_REPLAY: Readonly<Record<string, string>> = {
   btrfs: 'rescue=nologreplay',
 };
 
-/** Offsets of `s_last_orphan` and `s_feature_ro_compat`, and the flag `RO_COMPAT_ORPHAN_PRESENT`; see ext4's "Super Block". */
+/**
+ * Offsets of `s_last_orphan` and `s_feature_ro_compat`, and the flag `RO_COMPAT_ORPHAN_PRESENT`; see ext4's "Super
+ * Block".
+ */
 const EXT = { superblock: 1024, lastOrphan: 0xe8, features: 0x64, orphanPresent: 0x10000 } as const;
 
 /**
@@ -35,7 +38,7 @@ export async function secureDiskAccess(context: AgentContext, mount: PlannedMoun
   const fstype = /^auto$|,/.test(mount.fstype) ? (probed.get('TYPE') ?? 'unknown') : mount.fstype;
   if (isShareableType(fstype, options)) return [];
   const isCloned = Number(context.meta('clone_max')) > 1;
-  if (isReadOnlyMount(options)) return isCloned ? readOnlyOptions(source, fstype) : [];
+  if (isCloned && isReadOnlyMount(options)) return readOnlyOptions(source, fstype);
   // Unlike an error of the configuration, this one does not stop the instances that run on other nodes.
   if (isCloned)
     throw new ArgumentError(
@@ -43,7 +46,8 @@ export async function secureDiskAccess(context: AgentContext, mount: PlannedMoun
         `out of the clone, or set meta ${NODE_LOCAL}=true if each node has a disk of its own`,
     );
   const uuid = probed.get('UUID');
-  if (uuid !== undefined) await claimDisk(context, uuid);
+  // A read-only mount would replay the journal of a writer.
+  if (uuid !== undefined) await claimDisk(context, uuid, !isReadOnlyMount(options));
   return [];
 }
 

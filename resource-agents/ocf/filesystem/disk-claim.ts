@@ -17,20 +17,26 @@ interface Holder {
 
 /**
  * Waits until no other resource has a filesystem mounted on another node, and keeps such resources waiting until this
- * one has stopped. The UUID identifies the filesystem under every name of its device. @throws AgentError at the timeout
+ * one has stopped. The UUID identifies the filesystem under every name of its device.
+ * @param isWriter false for a reader, which only waits, because two of those do no harm
+ * @throws AgentError at the timeout
  */
-export async function claimDisk(context: AgentContext, uuid: string): Promise<void> {
+export async function claimDisk(context: AgentContext, uuid: string, isWriter: boolean): Promise<void> {
   const names = Array.from({ length: CLAIMS_PER_DISK }, (_, at) => `filesystem-${uuid}-${at}`);
   let obstacle: string | undefined;
   const isClear = async () => {
-    obstacle = await tryClaim(context, names);
+    obstacle = await tryClaim(context, names, isWriter);
     return obstacle === undefined;
   };
   if (!(await context.waitUntil(isClear))) throw new AgentError(obstacle ?? '');
 }
 
 /** Returns what stands in the way, or undefined if the resource may mount. */
-async function tryClaim(context: AgentContext, names: readonly string[]): Promise<string | undefined> {
+async function tryClaim(
+  context: AgentContext,
+  names: readonly string[],
+  isWriter: boolean,
+): Promise<string | undefined> {
   const unknown = 'the cluster does not answer whether another node has mounted the filesystem';
   const first = await query(context, names[0]!);
   // Without Holdfast there is no record of other nodes.
@@ -39,7 +45,7 @@ async function tryClaim(context: AgentContext, names: readonly string[]): Promis
   // A resource that waits takes no claim, which would be an entry in the log at each attempt.
   if (await isRival(context, first.holder)) return describe(first.holder!);
   let own: Claim | undefined;
-  for (const name of names) {
+  for (const name of isWriter ? names : []) {
     const claim = new Claim(context, name);
     const isTaken = await claim.take(resourceIdOf(context.instance));
     if (isTaken === undefined) return unknown;

@@ -63,6 +63,19 @@ location a-spare a 50: m2`);
     expect((await cluster.machine('m3').client.status()).failures).toEqual([]);
   });
 
+  test('a read-only mount waits for a writer too, whose journal it would replay', async () => {
+    await holdfast('resource stop a b');
+    await holdfast('resource param b set options ro');
+    await holdfast('configure location a-away a -inf: m2');
+    await holdfast('resource start a');
+    await holdfast('resource start b --wait 0');
+    await pause(5000);
+    expect(await mounts()).toBe('m3 /run/disk-a');
+    await holdfast('resource stop a --wait 0');
+    await mounted('m2 /run/disk-b');
+    expect((await cluster.machine('m3').client.status()).failures).toEqual([]);
+  });
+
   test('a clone of unknown type fails to start, until each node is said to have its own disk', async () => {
     await holdfast('resource stop a b');
     for (const name of ['m2', 'm3']) await cluster.machine(name).exec('mkfs.ext4', '-q', '/run/own', '16M');
