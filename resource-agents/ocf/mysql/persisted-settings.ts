@@ -17,7 +17,9 @@ export function persistedValue(context: Context, wanted: string): string | undef
   return found;
 }
 
-/** Returns the persisted settings that a start with these command-line options keeps. Replication carries none of them. */
+/**
+ * Returns the persisted settings that a start with these command-line options keeps. Replication carries none of them.
+ */
 export function persistedSettings(context: Context, options: readonly string[]): LocalData[] {
   const required = requiredSettings(options);
   const found: LocalData[] = [];

@@ -13,7 +13,10 @@ where variable_name = 'Bytes_sent' and processlist_command = 'clone'
   and exists (select 1 from performance_schema.global_status
     where variable_name = 'Rpl_semi_sync_source_clients' and variable_value = 0)`;
 
-/** Ends the commits for which a clone waits, while they wait for its replica. Called by the primary's monitor. @throws AgentError */
+/**
+ * Ends the commits for which a clone waits, while they wait for its replica. Called by the primary's monitor. @throws
+ * AgentError
+ */
 export async function unblockClone(context: Context): Promise<void> {
   if (context.parameters.synchronous !== 'strict') return;
   const sql = new Sql(context);

@@ -82,7 +82,9 @@ export async function admitReplicas(
   if (isLockedOut) await abandonCommits(context, 'keep the replicas from logging in', ADMISSION_MS);
 }
 
-/** Does the same for a primary that has no connection left for the agent either. Returns true if it has ended commits. */
+/**
+ * Does the same for a primary that has no connection left for the agent either. Returns true if it has ended commits.
+ */
 export async function admitReplicasUnseen(
   context: Context,
   reports: readonly replication.CopyReport[],

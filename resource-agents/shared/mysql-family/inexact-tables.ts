@@ -3,8 +3,8 @@ import type { SqlClient } from './flavor.ts';
 const MAX_NAMED = 3;
 
 /**
- * Names the tables that a method of copying would get wrong, as in `app.stock (MyISAM) and 2 more`. Returns undefined if
- * there are none. @param condition on the columns of `information_schema.tables`
+ * Names the tables that a method of copying would get wrong, as in `app.stock (MyISAM) and 2 more`. Returns undefined
+ * if there are none. @param condition on the columns of `information_schema.tables`
  */
 export async function nameTables(sql: SqlClient, condition: string): Promise<string | undefined> {
   const { names = '' } = await sql.query(`

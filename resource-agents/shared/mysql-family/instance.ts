@@ -174,8 +174,9 @@ export class Instance {
   }
 
   /**
-   * Whether a server that was started by hand uses the cluster's data. It lacks the options that keep it from writing and
-   * protect its commits, so it counts as failed. Until the first promotion, it is left alone as a server to be adopted.
+   * Whether a server that was started by hand uses the cluster's data. It lacks the options that keep it from writing
+   * and protect its commits, so it counts as failed. Until the first promotion, it is left alone as a server to be
+   * adopted.
    */
   async #hasForeignServer(): Promise<boolean> {
     const context = this.#context;

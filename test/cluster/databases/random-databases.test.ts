@@ -15,7 +15,10 @@ import { RunReport } from './random/run-report.ts';
 import type { TestedCluster } from './random/tested-cluster.ts';
 
 const MINUTES = Number(process.env.HOLDFAST_DATABASE_MINUTES ?? 0);
-/** The default run: a destroyed host, a switchover, and then the loss of the new primary as soon as the status reports it as safe. */
+/**
+ * The default run: a destroyed host, a switchover, and then the loss of the new primary as soon as the status reports
+ * it as safe.
+ */
 const SHORT = { seed: 559, episodes: 1 };
 const SEED = Number(process.env.HOLDFAST_SEED ?? (MINUTES > 0 ? Date.now() % 1_000_000 : SHORT.seed));
 const FIRST_EPISODE = Number(process.env.HOLDFAST_DATABASE_EPISODE ?? 1);

@@ -133,7 +133,7 @@ describe.each(ENGINES)('a $name primary at the defaults that loses all replicas'
   });
 });
 
-describe.each(ENGINES)('a new $name database at the defaults', ({ name, server, database }) => {
+describe.each(ENGINES)('a new $name database at the defaults', ({ name, server, database, schema }) => {
   const reason = namespacesSkipReason() ?? (existsSync(server) ? undefined : `${name} is not installed`);
 
   test.skipIf(reason)('accepts writes on its one copy, and says so until a replica follows', async () => {
@@ -149,8 +149,9 @@ describe.each(ENGINES)('a new $name database at the defaults', ({ name, server, 
     onTestFinished(() => databases.close());
     await databases.open();
     const primary = cluster.machine(await until('a primary', RECOVERY_MS, () => databases.promoted()));
-    // This also creates the table.
     expect(await database.hasPromotableReplica(cluster, primary.name)).toBe(false);
+    const script = 'printf "%s;\\n" "$0" | "$@"';
+    await primary.exec('sh', '-c', script, schema, ...database.client());
     await until('the table', RECOVERY_MS, () => databases.queryPrimary(database.empty).then(() => true));
     const writes: AcknowledgedWrite[] = [];
     const writer = databases.startWriter(writes);

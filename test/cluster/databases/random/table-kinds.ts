@@ -12,7 +12,8 @@ const POSTGRES_TABLES = ['plain', 'parted', 'child', 'summary'];
 
 const postgres: TableKinds = {
   create: `
-create table plain (id int generated always as identity primary key, n float8, twice float8 generated always as (n * 2) stored, body text);
+create table plain (id int generated always as identity primary key, n float8,
+  twice float8 generated always as (n * 2) stored, body text);
 create table parted (id int, n int) partition by hash (id);
 create table parted_0 partition of parted for values with (modulus 2, remainder 0);
 create table parted_1 partition of parted for values with (modulus 2, remainder 1);
@@ -34,7 +35,8 @@ function mysqlFamily(counters: Readonly<Record<string, string>>, more: Partial<T
       .join('\n');
   return {
     create: `create database kinds; use kinds;
-create table plain (id int auto_increment primary key, n float, twice double as (n * 2) stored, body blob, at timestamp(6) default current_timestamp(6), hidden int invisible);
+create table plain (id int auto_increment primary key, n float, twice double as (n * 2) stored,
+  body blob, at timestamp(6) default current_timestamp(6), hidden int invisible);
 create table logged (n float); create trigger logs after insert on plain for each row insert into logged values (new.n);
 ${each((name, options) => `create table ${name} (id int primary key, n int) ${options}; insert into ${name} values (1, 0), (2, 0)`)}
 ${more.create ?? ''}`,
