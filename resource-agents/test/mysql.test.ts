@@ -13,7 +13,11 @@ import {
   positionAtPromotion,
 } from '../ocf/mysql/lineage.ts';
 import { mysql } from '../ocf/mysql/mysql.ts';
-import { persistedSettings, persistedValue, removePersistedOverrides } from '../ocf/mysql/persisted-settings.ts';
+import {
+  persistedSettings,
+  persistedValue,
+  removePersistedOverrides,
+} from '../ocf/mysql/persisted-settings.ts';
 import type { MysqlState } from '../ocf/mysql/read-state.ts';
 import type { Context } from '../shared/mysql-family/flavor.ts';
 

@@ -11,8 +11,8 @@ import type { Context } from './parameters.ts';
 import type { LogPosition } from './snapshot.ts';
 
 /*
- * A snapshot covers neither definitions nor the Aria tables in `mysql`, which hold the accounts and routines. A change of
- * these after the snapshot may be in the dump already, and replication would apply it a second time.
+ * A snapshot covers neither definitions nor the Aria tables in `mysql`, which hold the accounts and routines. A change
+ * of these after the snapshot may be in the dump already, and replication would apply it a second time.
  */
 
 /** What a dump has read since its snapshot. */

@@ -1,6 +1,16 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  lchownSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { type replication, unlessAbsent } from '@holdfast/agent-sdk';
+import { copyOver } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { replaceServerFile } from './server-file.ts';
 import type { ServerStatus } from './server-status.ts';
@@ -32,7 +42,8 @@ export function readDuty(pgdata: string): ArchiveDuty | undefined {
 
 export function writeDuty(pgdata: string, duty: ArchiveDuty | undefined): void {
   const path = dutyFile(pgdata);
-  if (duty === undefined) rmSync(path, { force: true });
+  if (duty === undefined)
+    for (const each of [path, keptDirectory(pgdata)]) rmSync(each, { force: true, recursive: true });
   else replaceServerFile(pgdata, { path, temporary: `${path}.new-${process.pid}` }, JSON.stringify(duty));
 }
 
@@ -50,7 +61,7 @@ export function archiveEnd(pgdata: string, segmentBytes: bigint, at: bigint): bi
 /** Makes a standby note where the primary's archive ends. */
 export function noteArchiveEnd(
   { parameters: { pgdata } }: Context,
-  { archiveMode }: ServerStatus,
+  { archiveMode, segment }: ServerStatus,
   primary: replication.CopyReport | undefined,
 ): void {
   // With archive_mode=always, the standby archives everything itself.
@@ -64,6 +75,39 @@ export function noteArchiveEnd(
   if (duty?.from !== from || duty.files) writeDuty(pgdata, { from });
   // These marks remain from a time as the primary, or from a rewind. A promotion would archive the files again.
   for (const name of readyFiles(pgdata)) mark(pgdata, name, 'done');
+  for (const name of keptFiles(pgdata))
+    if (segmentStart(name, BigInt(segment)) < BigInt(from)) rmSync(join(keptDirectory(pgdata), name));
+}
+
+/**
+ * Copies the WAL that the primary has not archived aside, after a rewind has fetched it. The rewind has also dropped
+ * the slots, and new ones do not reach back, so the first restartpoint would remove those files.
+ */
+export function keepUnarchivedWal(
+  { parameters: { pgdata } }: Context,
+  primary: replication.CopyReport | undefined,
+): void {
+  const [{ at = 0n } = {}] = Object.values(primary?.position ?? {});
+  const from = primary?.archivedTo ?? at;
+  const { uid, gid } = statSync(pgdata);
+  for (const name of readdirSync(join(pgdata, 'pg_wal')).filter((each) => /^[\dA-F]{24}$/.test(each))) {
+    const source = join(pgdata, 'pg_wal', name);
+    const bytes = BigInt(statSync(source).size);
+    // The primary may have been writing a later segment while it was fetched.
+    if (bytes === 0n || segmentStart(name, bytes) < from || segmentStart(name, bytes) + bytes > at) continue;
+    const copy = join(keptDirectory(pgdata), name);
+    mkdirSync(keptDirectory(pgdata), { recursive: true, mode: 0o700 });
+    copyOver(source, `${copy}.new`);
+    for (const path of [keptDirectory(pgdata), `${copy}.new`]) lchownSync(path, uid, gid);
+    renameSync(`${copy}.new`, copy);
+  }
+}
+
+/** Returns those of the copies to `pg_wal` that the server has removed there. */
+export function restoreKeptWal(pgdata: string, names: readonly string[]): void {
+  for (const name of keptFiles(pgdata).filter((each) => names.includes(each)))
+    if (!existsSync(join(pgdata, 'pg_wal', name)))
+      renameSync(join(keptDirectory(pgdata), name), join(pgdata, 'pg_wal', name));
 }
 
 /** Lists the files that a recovery needs to get from a position to the start of the newest timeline. */
@@ -105,6 +149,14 @@ export function mark(pgdata: string, name: string, status: 'ready' | 'done'): vo
 function readyFiles(pgdata: string): string[] {
   const names = unlessAbsent(() => readdirSync(join(pgdata, 'pg_wal/archive_status'))) ?? [];
   return names.filter((name) => name.endsWith('.ready')).map((name) => name.replace(/\.ready$/, ''));
+}
+
+function keptFiles(pgdata: string): string[] {
+  return (unlessAbsent(() => readdirSync(keptDirectory(pgdata))) ?? []).filter((name) => name.length === 24);
+}
+
+function keptDirectory(pgdata: string): string {
+  return join(pgdata, 'pg_wal/holdfast-unarchived');
 }
 
 function dutyFile(pgdata: string): string {

@@ -17,6 +17,7 @@ import { LONG_RECOVERY_MS } from '../../shared/database/slow-servers.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { reloadedContext, saveParameters } from '../../shared/processes/background-context.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
+import { keepUnarchivedWal } from './archive-duty.ts';
 import { changeSettings } from './auto-conf.ts';
 import {
   type ClusterView,
@@ -29,6 +30,7 @@ import {
 import { createReplica } from './create-replica.ts';
 import { holdsForeignFiles, pgdataFullReason, readControl, removeForeignEntries } from './data-files.ts';
 import { replayInIsolation, STOP_TIMEOUT_MS } from './isolated-replay.ts';
+import { expectLatePrimary } from './late-primary.ts';
 import {
   type DivergedWal,
   divergedWal,
@@ -359,6 +361,7 @@ async function rejoinPrimary(
   try {
     const isRewound = await rewindTo(context, connection);
     removeForeignEntries(context.parameters.pgdata);
+    if (isRewound) keepUnarchivedWal(context, view.primary);
     if (isRewound) await noteInHistory(context, `rewound the data to follow ${primary}`);
     if (isRewound || !mustChange) return markAsStandby(context);
   } catch (error) {
@@ -390,6 +393,7 @@ async function startStandby(context: Context, view: ClusterView): Promise<Step> 
   const log = logOf(context);
   const logged = endOfServerLog(log);
   markAsStandby(context);
+  expectLatePrimary(context, view);
   let followed = followWhileDown(context, view, '');
   const startMs = performance.now();
   resetRecoveryProgress(context);

@@ -8,6 +8,7 @@ import {
   mark,
   owedFiles,
   readDuty,
+  restoreKeptWal,
   statusFile,
   writeDuty,
 } from './archive-duty.ts';
@@ -56,6 +57,7 @@ async function takeOver(context: Context, facts: ServerStatus, { from }: Archive
   const branches = positionOf(context, facts)?.[facts.system]?.branches;
   if (!branches) throw new Error('the history of the timeline is unknown');
   const needed = filesBefore(branches, BigInt(from), BigInt(facts.segment));
+  restoreKeptWal(pgdata, needed);
   const files = needed.filter((name) => existsSync(join(pgdata, 'pg_wal', name)));
   for (const name of files) rmSync(statusFile(pgdata, name, 'done'), { force: true });
   writeDuty(pgdata, { from, files });

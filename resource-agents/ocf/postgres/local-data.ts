@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { disposableKinds, type LocalData } from '@holdfast/model';
 import { recentFacts } from '../../shared/database/rehearsal.ts';
@@ -50,6 +51,16 @@ export async function presentLocalData(context: Context): Promise<LocalData[]> {
   );
 }
 
+/** Returns whether a stopped primary may have unlogged rows or slots that are not disposable. */
+export function mayHaveLocalData({ parameters: { pgdata, disposable } }: Context): boolean {
+  const kinds = disposableKinds(disposable);
+  const hasSlots = readdirSync(join(pgdata, 'pg_replslot')).some((name) => !isMemberSlot(name));
+  return (
+    (hasSlots && !kinds.includes('replication-slots')) ||
+    (!kinds.includes('unlogged-tables') && unloggedFiles(pgdata).length > 0)
+  );
+}
+
 function filesAtRisk({ parameters }: Context, { recovery }: ServerStatus): string[] {
   const isDisposable = disposableKinds(parameters.disposable).includes('unlogged-tables');
   return recovery || isDisposable ? [] : unloggedFiles(parameters.pgdata);
@@ -61,16 +72,19 @@ function tablesAsData(names: readonly string[]): LocalData[] {
 
 function localData(context: Context, status: ServerStatus, tables: readonly LocalData[]): LocalData[] {
   const disposable = disposableKinds(context.parameters.disposable);
-  const all = [...tables, ...logicalSlots(status), ...alteredSettings(context, status)];
+  const all = [...tables, ...clientSlots(status), ...alteredSettings(context, status)];
   return all.filter(({ kind }) => !disposable.includes(kind));
 }
 
-/** A slot that a former primary has kept is no copy of the primary's, even if it has the same name. */
-function logicalSlots({ recovery, slots }: ServerStatus): LocalData[] {
+/**
+ * Returns the slots of subscribers, and of programs such as Barman that are streaming the WAL. A logical slot that a
+ * former primary has kept is no copy of the primary's, even if it has the same name.
+ */
+function clientSlots({ recovery, slots }: ServerStatus): LocalData[] {
   return slots.all
-    .filter(({ physical, temporary, restart }) => !physical && !temporary && restart !== null)
-    .filter(({ synced }) => synced || !recovery)
-    .map(({ name }) => ({ kind: 'logical-slots', name }));
+    .filter(({ name, temporary, restart }) => !isMemberSlot(name) && !temporary && restart !== null)
+    .filter(({ physical, active, synced }) => (physical ? active || recovery : synced || !recovery))
+    .map(({ name }) => ({ kind: 'replication-slots', name }));
 }
 
 /** Returns the settings of ALTER SYSTEM. On a primary, one that only repeats postgresql.conf is none to lose. */

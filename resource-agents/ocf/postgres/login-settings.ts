@@ -8,7 +8,9 @@ import { name, text } from './sql-quoting.ts';
  * current role, which is the owner for both logins. A copy of them would only outlive their revocation.
  */
 
-/** What belongs to a login and is not at its default. A setting's key is `DATABASE_OID NAME`, with 0 for all databases. */
+/**
+ * What belongs to a login and is not at its default. A setting's key is `DATABASE_OID NAME`, with 0 for all databases.
+ */
 type Properties = Readonly<Record<string, string>>;
 
 /** Each login's properties at the last rotation. They tell on which of the two something has changed. */

@@ -52,7 +52,7 @@ export const PARAMETERS = {
   disposable: parameter.string({
     text: 'Data that planned work may lose without consent',
     longText:
-      'Any of unlogged-tables, logical-slots and settings (those of ALTER SYSTEM), separated by commas. A ' +
+      'Any of unlogged-tables, replication-slots and settings (those of ALTER SYSTEM), separated by commas. A ' +
       'switchover, standby or drain that would lose other data of these kinds is refused without --accept.',
     default: '',
     reloadable: true,

@@ -26,6 +26,7 @@ import { isRecordedPrimary, publishReport, readClusterView, standbyName } from '
 import { readControl, shutdownId } from './data-files.ts';
 import { IdleServer } from './idle-server.ts';
 import { hazardsOf, inspect } from './inspect.ts';
+import { mayHaveLocalData } from './local-data.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
@@ -286,6 +287,8 @@ async function reportCleanShutdown(context: Context, isArchiving: boolean): Prom
       ...record,
       revision: record.revision + 1,
       shutdown: shutdownId(stopped.control),
+      // Only a cluster that has recorded its replicas has no agent that would fail at this key.
+      ...(record.hasHadReplica && mayHaveLocalData(context) && { hasLocalData: true as const }),
     };
   const present = noted && (await board.writeRecord(record, noted)) ? noted : record;
   const verified = noted && present === noted ? { verified: true as const } : {};

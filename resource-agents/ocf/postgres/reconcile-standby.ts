@@ -11,6 +11,7 @@ import { hasSpaceToTakeOver, pgdataFullReason, readControl, shutdownId } from '.
 import { chooseAmong, hasPendingReports, refusalText } from './election.ts';
 import { higherValuesNeeded } from './hot-standby-limits.ts';
 import { acceptedLoss } from './lag-limit.ts';
+import { forgetLatePrimary, latePrimaryReason } from './late-primary.ts';
 import { maintainSlots } from './maintain-slots.ts';
 import type { Context } from './parameters.ts';
 import { listensOnlyLocally } from './peer-connections.ts';
@@ -65,6 +66,7 @@ export async function reconcileStandby(
     await waitForPromotion(context, view);
     return undefined;
   }
+  forgetLatePrimary(context);
   const connection = connectionTo(context, view, primary);
   const settings = streamSettings(context, view, primary);
   const isConfigured = facts.conninfo === settings.primary_conninfo;
@@ -176,7 +178,8 @@ async function waitForPromotion(context: Context, view: ClusterView): Promise<vo
   const { board, node, record, own } = view;
   // Explain a refusal only from the second monitor on, so that it neither delays nor accompanies an ordinary failover.
   const isWaiting = own?.cutAt === (record?.revision ?? 0);
-  const trouble = isWaiting ? refusalText(await chooseAmong(context, board)) : undefined;
+  const late = latePrimaryReason(context, view);
+  const trouble = late ?? (isWaiting ? refusalText(await chooseAmong(context, board)) : undefined);
   const warning = trouble === undefined ? {} : { trouble };
   const last = own?.applying && { applying: own.applying, lag: own.lag ?? 0n };
   const facts = await stopWalReceiver(context, view, last ?? warning);
@@ -186,7 +189,7 @@ async function waitForPromotion(context: Context, view: ClusterView): Promise<vo
     if ((await board.readRecord())?.revision !== record?.revision) return;
     await stopWalReceiver(context, view, progress ?? warning);
   }
-  if (progress) return board.setPromotionScore(undefined);
+  if (progress || late) return board.setPromotionScore(undefined);
   const election = await chooseAmong(context, board);
   const { choice } = election;
   if (choice.kind === 'chosen') {

@@ -9,11 +9,14 @@ const MAX_NAMED = 5;
 const QUERY_MS = 3000;
 /** A directory may change again within the resolution of its modification time. */
 const SETTLED_MS = 1000;
-/** A table that is locked counts as having rows, because that cannot be ruled out. */
+/**
+ * A sequence that has been used counts as a table with rows. So does a locked table, because that cannot be ruled out.
+ */
 const TABLES_WITH_ROWS = `select format('%I.%I', nspname, relname) from pg_class c join pg_namespace n on n.oid = relnamespace
-  where relpersistence = 'u' and relkind = 'r' and case
+  where relpersistence = 'u' and relkind in ('r', 'S') and case
     when c.oid in (select relation from pg_locks where mode = 'AccessExclusiveLock'
       and database = (select oid from pg_database where datname = current_database())) then true
+    when relkind = 'S' then pg_sequence_last_value(c.oid) is not null
     else query_to_xml(format('select 1 as one from only %I.%I limit 1', nspname, relname), false, true, '')::text <> '' end
   limit ${MAX_NAMED + 1}`;
 
@@ -21,8 +24,8 @@ const TABLES_WITH_ROWS = `select format('%I.%I', nspname, relname) from pg_class
 const listings = new Map<string, { readonly changedMs: number; readonly forks: readonly string[] }>();
 
 /**
- * Returns the files of the unlogged tables that have pages, in all databases and without a query. Only an unlogged
- * relation has an initialization fork, and that of a table is empty (manual, "The Initialization Fork").
+ * Returns the files of the unlogged relations that have pages, in all databases and without a query. Only an unlogged
+ * relation has an initialization fork (manual, "The Initialization Fork").
  */
 export function unloggedFiles(pgdata: string): string[] {
   const tablespaces = entriesOf(join(pgdata, 'pg_tblspc')).flatMap(entriesOf);
@@ -31,7 +34,6 @@ export function unloggedFiles(pgdata: string): string[] {
     .flatMap(entriesOf)
     .filter((directory) => /^\d+$/.test(basename(directory)))
     .flatMap(initializationForks)
-    .filter((fork) => sizeOf(fork) === 0)
     .map((fork) => fork.replace(/_init$/, ''))
     .filter(sizeOf);
 }

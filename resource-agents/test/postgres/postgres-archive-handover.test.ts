@@ -32,7 +32,7 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))('the WAL arch
     await expect.poll(() => n2.query(`select pg_last_wal_replay_lsn() >= '${end}'`), POLL_OPTIONS).toBe('t');
     n1.kill();
     await run(n1, 'stop');
-    setMembers('n2\n');
+    setMembers(`${n2.name}\n`);
     await run(n2, 'promote');
     await after(n2, () => n2.query('show synchronous_standby_names')).toBe('');
   };
@@ -93,6 +93,26 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))('the WAL arch
     await run(n1, 'demote');
     await run(n2, 'promote');
     await after(n1, () => reportOf(n1)).toMatchObject({ role: 'replica', upstream: 'n2' });
+    repairArchive();
+    await expectArchived(names);
+  });
+
+  test('gets the files that it had not archived itself, after a rewind and a second failover', async () => {
+    breakArchive();
+    const names = [writeSegment(n1), writeSegment(n1)];
+    n1.query('checkpoint');
+    await n1.monitor();
+    await n2.monitor();
+    await failOver();
+    setMembers('n1 n2\n');
+    await run(n1, 'start');
+    await after(n1, () => reportOf(n1)).toMatchObject({ role: 'replica', upstream: 'n2' });
+    await after(n2, () => n2.record()).toContain('wait=1 among=n1');
+    names.push(writeSegment(n2));
+    n2.query('checkpoint');
+    await after(n1, () => n1.query('checkpoint') + n1.query('select count(*) from t')).toBe('3');
+    [n1, n2] = [n2, n1];
+    await failOver();
     repairArchive();
     await expectArchived(names);
   });

@@ -222,7 +222,7 @@ describe.skipIf(isMissing(needs, 'the contract of PostgreSQL'))(
       n1.query("insert into t values ('last')");
       await after(n1, () => reportOf(n1)).toMatchObject({
         wantsCheckpoint: true,
-        localData: [{ kind: 'logical-slots', name: 'feed' }],
+        localData: [{ kind: 'replication-slots', name: 'feed' }],
       });
       mkdirSync(cluster('checkpoint-of-pg'), { recursive: true });
       writeFileSync(cluster('checkpoint-of-pg/n1'), 'requested');

@@ -2,9 +2,10 @@
 
 import { expect, test } from 'vitest';
 import type { Machine } from '../../harness/namespaces/machine.ts';
-import { until } from '../../harness/timing.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { describeCommands, POSTGRES } from './fixtures/commands-suite.ts';
 import { holdfastPostgres } from './fixtures/holdfast-postgres.ts';
+import { PROGRAMS } from './fixtures/postgres.ts';
 
 const database: typeof holdfastPostgres = {
   ...holdfastPostgres,
@@ -71,11 +72,43 @@ describeCommands({ ...POSTGRES, database }, ({ databases, run, awaitHealthy }) =
     await expectDone(primary, 'db switchover --dry-run');
   });
 
+  test('an unlogged sequence and the slot of a WAL receiver need consent', async () => {
+    const { primary } = await awaitHealthy();
+    await sql(primary, "create unlogged sequence tickets; select nextval('tickets')");
+    await expectRefusal(primary, 'db switchover', /tickets/);
+    await sql(primary, 'drop sequence tickets');
+    await sql(primary, "select pg_create_physical_replication_slot('barman')");
+    const receiver = `${PROGRAMS}/pg_receivewal -D "$(mktemp -d)" --slot barman --no-loop`;
+    const ended = primary.script(`runuser -u postgres -- sh -c '${receiver}' 2>&1 || true`);
+    const pid = "select active_pid from pg_replication_slots where slot_name = 'barman'";
+    await until('the receiver', 30_000, () => sql(primary, pid).then(Boolean));
+    await expectRefusal(primary, 'db switchover', /barman/);
+    await sql(primary, `select pg_terminate_backend((${pid}))`);
+    await ended;
+    await sql(primary, "select pg_drop_replication_slot('barman')");
+  });
+
+  test('a stopped cluster keeps its unlogged tables although the primary returns last', async () => {
+    const { primary, replica, other } = await awaitHealthy();
+    await sql(primary, 'insert into carts values (1)', 'shop');
+    await run(primary, 'cluster stop --all --yes');
+    for (const each of [primary, replica, other]) await until('the end', 60_000, () => !each.daemonRuns());
+    for (const each of [replica, other]) each.startDaemon();
+    await until('the wait', 90_000, async () => {
+      expect(await databases.promoted()).toBeUndefined();
+      return /waiting up to 5 min/.test(await run(replica, 'db status'));
+    });
+    await pause(8000);
+    primary.startDaemon();
+    expect((await awaitHealthy()).primary.name).toBe(primary.name);
+    expect(await sql(primary, 'delete from carts returning id', 'shop')).toMatch(/^1\b/);
+  });
+
   test('a logical slot and a setting of ALTER SYSTEM each need their own consent', async () => {
     const { primary, replica, other } = await awaitHealthy();
     await sql(primary, "select pg_create_logical_replication_slot('feed', 'pgoutput')");
     for (const each of [primary, other]) await sql(each, "alter system set statement_timeout = '7min'");
-    const toReplica = `db switchover --to ${replica.name} --accept logical-slots`;
+    const toReplica = `db switchover --to ${replica.name} --accept replication-slots`;
     await expectRefusal(primary, toReplica, /statement_timeout/);
     await expectRefusal(primary, `db switchover --to ${other.name}`, /feed/);
     await until('a warning', 60_000, async () => /statement_timeout/.test(await run(primary, 'db status')));

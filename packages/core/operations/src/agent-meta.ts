@@ -24,7 +24,10 @@ export function withAgentMeta(action: GraphAction, facts: ConfigurationFacts): G
     : { ...action, attributes: { ...action.attributes, ...added } };
 }
 
-/** Returns the parts of the cluster's state that Holdfast's own agents and checks need in every run, also without a leader. */
+/**
+ * Returns the parts of the cluster's state that Holdfast's own agents and checks need in every run, also without a
+ * leader.
+ */
 export function currentMeta(
   resource: NonNullable<GraphAction['resource']>,
   { configuration, timing, featureLevel }: ReplicatedState,

@@ -8,7 +8,10 @@ const KNOWN: readonly OptionRule[] = [
   ),
 ];
 
-/** Separates the command's flags from the tokens of a statement, which may also start with a hyphen. `more` names further flags with a value. */
+/**
+ * Separates the command's flags from the tokens of a statement, which may also start with a hyphen. `more` names
+ * further flags with a value.
+ */
 export function takeFlags(
   argv: readonly string[],
   more: readonly string[] = [],

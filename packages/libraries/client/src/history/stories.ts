@@ -203,7 +203,9 @@ export function isAbout(event: HistoryEvent, { resources, nodes }: Subject): boo
   );
 }
 
-/** Builds a regular expression for a whole name: `web` matches in `web:1` and `web-podman-1`, but not in `web-backup`. */
+/**
+ * Builds a regular expression for a whole name: `web` matches in `web:1` and `web-podman-1`, but not in `web-backup`.
+ */
 function wholeName(name: string): RegExp {
   const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   return new RegExp(`(^|[^\\w.-])${escaped}(${BUNDLE_PART_SUFFIX})?($|[^\\w.-]|\\.($|[^\\w]))`);

@@ -28,7 +28,9 @@ type Pair = AttributeBlock['pairs'][number];
 /** The default `--id-prefix` of DRBD's crm-fence-peer.sh. */
 const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';
 
-/** Matches Holdfast's own records: the primary of a replicated database, the last run of a timer, and the running drill. */
+/**
+ * Matches Holdfast's own records: the primary of a replicated database, the last run of a timer, and the running drill.
+ */
 export function isOwnRecord(name: string): boolean {
   return isReplicationRecord(name) || isTimerRecord(name) || name === RUNNING_DRILL;
 }

@@ -1,5 +1,5 @@
 /** The kinds of data that replication does not carry to the next primary. */
-export const LOCAL_DATA_KINDS = ['unlogged-tables', 'logical-slots', 'settings'] as const;
+export const LOCAL_DATA_KINDS = ['unlogged-tables', 'replication-slots', 'settings'] as const;
 export type LocalDataKind = (typeof LOCAL_DATA_KINDS)[number];
 
 /** Something that an instance of a database has, and that the others have only if they report it too. */

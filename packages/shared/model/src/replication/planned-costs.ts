@@ -99,8 +99,8 @@ export function describeCost({ database, kind, names }: PlannedCost): string {
   switch (kind) {
     case 'unlogged-tables':
       return `${database} would lose the rows of its unlogged tables (${list})`;
-    case 'logical-slots':
-      return `${database} would lose its logical replication slots (${list})`;
+    case 'replication-slots':
+      return `${database} would lose its replication slots (${list})`;
     case 'settings':
       return `${database} would lose its settings from ALTER SYSTEM or SET PERSIST (${list})`;
     case 'waiting-writes':

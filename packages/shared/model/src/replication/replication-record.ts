@@ -39,6 +39,8 @@ export interface ReplicationRecord {
   readonly hasHadReplica?: boolean;
   /** Agent-defined identifier of the primary's clean shutdown. Cleared by the next promotion. */
   readonly shutdown?: string;
+  /** Set if the primary had data at that shutdown which no replica has. Cleared by the next promotion. */
+  readonly hasLocalData?: true;
   /** Nodes whose replicas the primary last saw within the failover lag limit. Cleared by a promotion. */
   readonly withinLagLimit?: readonly string[];
   /** The most recent promotions, newest last. */
@@ -100,6 +102,7 @@ export function replicationRecordToText(record: ReplicationRecord): string {
     alone: acknowledgement.count === 0 ? record.alone && dataPositionToText(record.alone) : undefined,
     replicated: record.hasHadReplica?.toString(),
     shutdown: record.shutdown,
+    local: record.hasLocalData?.toString(),
     withinLagLimit: record.withinLagLimit?.join(',') || undefined,
     ...Object.fromEntries(notes),
   });
@@ -127,6 +130,7 @@ export function replicationRecordFromText(text: string): ReplicationRecord | und
     acknowledgement: { count, among: among.split(',').filter((each) => each !== '') },
     ...(fields.replicated === undefined ? {} : { hasHadReplica: fields.replicated !== 'false' }),
     ...(fields.shutdown === undefined ? {} : { shutdown: fields.shutdown }),
+    ...(fields.local === 'true' ? { hasLocalData: true } : {}),
     ...(fields.withinLagLimit ? { withinLagLimit: fields.withinLagLimit.split(',') } : {}),
     promotions,
   };

@@ -9,7 +9,7 @@ import {
 } from '../../src/index.ts';
 
 const TABLE: LocalData = { kind: 'unlogged-tables', name: 'app.public.carts' };
-const SLOT: LocalData = { kind: 'logical-slots', name: 'feed' };
+const SLOT: LocalData = { kind: 'replication-slots', name: 'feed' };
 const setting = (digest: string): LocalData => ({ kind: 'settings', name: 'work_mem', digest });
 
 /** Returns one report for each list of local data. The first is that of the primary. */
@@ -35,7 +35,7 @@ describe('planned work', () => {
   test.each<[string, PlannedChange, string[]]>([
     ['a replica that leaves', { absent: ['n2'] }, []],
     ['a successor with the slot and the setting', { demotes: true, successor: 'n2' }, ['unlogged-tables']],
-    ['an unknown successor', { demotes: true }, ['unlogged-tables', 'logical-slots', 'settings']],
+    ['an unknown successor', { demotes: true }, ['unlogged-tables', 'replication-slots', 'settings']],
     ['the only possible successor', { demotes: true, absent: ['n1', 'n3'] }, ['unlogged-tables']],
     ['a stop of all instances', { demotes: true, absent: ['n1', 'n2', 'n3'] }, []],
   ])('has the right costs with %s', (_, change, expected) => {
@@ -44,7 +44,7 @@ describe('planned work', () => {
 
   test('may lose what the resource declares disposable', () => {
     expect(kinds(reports, { demotes: true }, { disposable: 'settings, unlogged-tables' })).toEqual([
-      'logical-slots',
+      'replication-slots',
     ]);
   });
 
@@ -73,7 +73,7 @@ describe('planned work', () => {
   test('names one declaration that covers its data and keeps what is disposable already', () => {
     const found = costs(reportsWith([TABLE, SLOT], []), { demotes: true }, { disposable: 'settings' });
     expect(consentError(found)?.action?.match(/set disposable [\w,-]+/g)).toEqual([
-      'set disposable unlogged-tables,logical-slots,settings',
+      'set disposable unlogged-tables,replication-slots,settings',
     ]);
   });
 

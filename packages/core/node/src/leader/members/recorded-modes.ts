@@ -4,8 +4,8 @@ import { changeToJson, diffConfigurations, findUnchosenModes } from '@holdfast/m
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 /**
- * Returns the change that writes the former default, `synchronous=on`, into the databases whose commits would wait under
- * the present one whenever a node is away. It accompanies the rise to `STRICT_DEFAULT_LEVEL`.
+ * Returns the change that writes the former default, `synchronous=on`, into the databases whose commits would wait
+ * under the present one whenever a node is away. It accompanies the rise to `STRICT_DEFAULT_LEVEL`.
  */
 export function recordModes(state: ReplicatedState, host: string, atMs: number): ReplicatedCommand[] {
   const { configuration, revisions } = state.configuration;
