@@ -78,7 +78,7 @@ describeCommands({ ...POSTGRES, database }, ({ databases, run, awaitHealthy }) =
     await expectRefusal(primary, 'db switchover', /tickets/);
     await sql(primary, 'drop sequence tickets');
     await sql(primary, "select pg_create_physical_replication_slot('barman')");
-    const receiver = `${PROGRAMS}/pg_receivewal -D "$(mktemp -d)" --slot barman --no-loop`;
+    const receiver = `${PROGRAMS}/pg_receivewal -h /srv/pg/socket -D "$(mktemp -d)" --slot barman --no-loop`;
     const ended = primary.script(`runuser -u postgres -- sh -c '${receiver}' 2>&1 || true`);
     const pid = "select active_pid from pg_replication_slots where slot_name = 'barman'";
     await until('the receiver', 30_000, () => sql(primary, pid).then(Boolean));

@@ -58,6 +58,8 @@ describe.skipIf(reason)('the Redis example beside existing data', () => {
   /** Waits for replication, and returns the value on each node. */
   const replicated = async () => {
     await until('a replica', 90_000, async () => (await follows(m1)) || follows(m2));
+    // The agent disconnects the clients at the end of a promotion.
+    await cluster.settled();
     return Promise.all(cluster.machines.map((each) => redis(each, 'get owner')));
   };
   const expectRefusal = async (text: RegExp) => {
