@@ -10,7 +10,13 @@ import { modeOf, noteReplicas } from '../database/synchronous-mode.ts';
 import { failWhileRunning } from '../processes/server-processes.ts';
 import { Addresses } from './addresses.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
-import { admitReplicas, closeReservedSessions, endLockout, reserveSessions } from './commit-deadlock.ts';
+import {
+  admitReplicas,
+  admitReplicasUnseen,
+  closeReservedSessions,
+  endLockout,
+  reserveSessions,
+} from './commit-deadlock.ts';
 import { consumeSavedProof, hasProof, saveProofForRestart } from './completeness.ts';
 import { hasDatabase, isEmpty, keepIfWritten, makeEmptyDatabase } from './data-directory.ts';
 import {
@@ -168,8 +174,9 @@ export class Instance {
   }
 
   /**
-   * Whether a server that was started by hand uses the cluster's data. It lacks the options that keep it from writing and
-   * protect its commits, so it counts as failed. Until the first promotion, it is left alone as a server to be adopted.
+   * Whether a server that was started by hand uses the cluster's data. It lacks the options that keep it from writing
+   * and protect its commits, so it counts as failed. Until the first promotion, it is left alone as a server to be
+   * adopted.
    */
   async #hasForeignServer(): Promise<boolean> {
     const context = this.#context;
@@ -186,6 +193,9 @@ export class Instance {
       try {
         return await readReplicationState(this.sql);
       } catch (error) {
+        const isFull = error instanceof TooManyConnectionsError && wasWritable(context);
+        if (isFull && (await admitReplicasUnseen(context, await this.board.reports())))
+          return readReplicationState(this.sql);
         const isFinal = error instanceof RefusedError || serverProcess(context).find() === undefined;
         if (isFinal) throw error;
         if (wasWritable(context) && (await endLockout(context))) return readReplicationState(this.sql);
