@@ -11,7 +11,7 @@ export { raisePriority, restorePriority, useRealTimeScheduling } from './spawner
 export { dropOomProtection } from './spawner/oom-protection.ts';
 export { configurationTestOf, hasKnownServer } from './systemd/configuration-tests.ts';
 export { hasLoadedDropIn } from './systemd/drop-in.ts';
-export { runningSystemctl, type SystemctlQuery } from './systemd/known-units.ts';
+export { runningSystemctl } from './systemd/known-units.ts';
 export { isPackageManagerRunning } from './systemd/package-manager.ts';
 export { unitOf } from './systemd/unit-name.ts';
 export {
@@ -21,7 +21,7 @@ export {
   type NeededFile,
   neededFiles,
 } from './systemd/unit-needs.ts';
-export { isDown, type UnitProperties } from './systemd/unit-properties.ts';
+export { isDown, type SystemctlQuery, type UnitProperties } from './systemd/unit-properties.ts';
 export { readUnits, risksAmong, unitRisks } from './systemd/unit-risks.ts';
 export { servingUnits } from './systemd/unit-verdict.ts';
 export { workingParts } from './systemd/wrapper-unit.ts';

@@ -6,6 +6,8 @@ export interface Invocation {
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** Set if the program's output is parsed, and may exceed the limit for agents. */
+  readonly maxOutputBytes?: number;
   /** Maps the program's exit code to an OCF exit code. */
   readonly exitCode: (code: number, report: SpawnReport) => number;
   /** Set if the operation takes several runs of the program, whose arguments the procedure chooses. */

@@ -2,14 +2,12 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isExecutable } from '../host/is-executable.ts';
 import { isSingleUnit } from './unit-name.ts';
-import { parseUnits, showArguments, type UnitProperties } from './unit-properties.ts';
-
-/** Runs systemctl without side effects, and returns its standard output; empty if it fails or is too slow. */
-export type SystemctlQuery = (args: readonly string[]) => Promise<string>;
+import { readProperties, type SystemctlQuery, type UnitProperties } from './unit-properties.ts';
 
 /** Shorter than the time for which another node waits for the response. */
 const TIMEOUT_MS = 2000;
-const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
+/** The properties of units cannot be read from an output that has been shortened. */
+export const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 /** Returns the path of systemctl if the host was booted with systemd, using the test of sd_booted(3). */
 export function runningSystemctl(): string | undefined {
@@ -25,19 +23,18 @@ export async function knownUnits(
   systemctl: string,
   units: readonly string[],
 ): Promise<Set<string> | undefined> {
-  const shown = await showUnits((args) => outputOf(systemctl, args), units);
-  return (
-    shown && new Set([...shown.values()].flatMap((each) => (each.LoadState === 'not-found' ? [] : each.name)))
-  );
+  const shown = await showUnits((args) => outputOf(systemctl, args), units, { hasCommands: false });
+  return shown && new Set([...shown].flatMap(([name, { LoadState }]) => (LoadState === 'not-found' ? [] : name)));
 }
 
 /** Returns the properties of units by name, or undefined if systemd does not respond. Invalid names are left out. */
 export async function showUnits(
   query: SystemctlQuery,
   units: readonly string[],
+  { hasCommands = true } = {},
 ): Promise<Map<string, UnitProperties> | undefined> {
   const names = [...new Set(units)].filter(isSingleUnit);
-  const shown = names.length === 0 ? [] : parseUnits(names, await query(showArguments(names)));
+  const shown = names.length === 0 ? [] : await readProperties(query, names, () => hasCommands);
   return shown && new Map(shown.map((each) => [each.name, each]));
 }
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProcedureContext } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { hasLoadedDropIn } from './drop-in.ts';
-import { parseUnits, showArguments, type UnitProperties } from './unit-properties.ts';
+import { readProperties, type UnitProperties } from './unit-properties.ts';
 import type { UnitTree } from './unit-verdict.ts';
 import { isTimer, isWrapper, partNames } from './wrapper-unit.ts';
 
@@ -15,6 +15,8 @@ const NO_ANSWER = [
   /Connection (?:reset|refused|timed out)/,
   /Failed to (?:connect to|wait for response|activate service)/,
 ];
+/** The name of a unit may contain any word. */
+const UNIT_NAME = /\S+\.(?:service|socket|mount|timer|path|target|slice|automount)\b/g;
 
 /** Ends an operation that has timed out or was cancelled, or whose systemctl cannot be run. */
 export class Interruption extends Error {
@@ -44,18 +46,19 @@ export class SystemctlSession {
   async request(command: readonly string[], ...units: string[]): Promise<SpawnReport> {
     for (;;) {
       const report = await this.#execute(units.length === 0 ? command : [...command, '--', ...units]);
-      const isLost = report.code === undefined || NO_ANSWER.some((each) => each.test(report.stderr));
+      const complaint = report.stderr.replace(UNIT_NAME, '');
+      const isLost = report.code === undefined || NO_ANSWER.some((each) => each.test(complaint));
       if (report.code === 0 || !isLost) return report;
-      await this.#pauseAfterSilence(report);
+      await this.#pauseAfterSilence(report.stderr);
     }
   }
 
   /** Returns the present state of a unit and its parts, including those of a part that is a wrapper. */
-  async read(name: string): Promise<UnitTree> {
-    const [unit] = (await this.#show([name])) as [UnitProperties];
+  async read(name: string, { hasCommands = false } = {}): Promise<UnitTree> {
+    const [unit] = (await this.#show([name], hasCommands)) as [UnitProperties];
     const parts: UnitProperties[] = [];
     for (let unread = partNames(unit); unread.length > 0; ) {
-      const shown = await this.#show(unread);
+      const shown = await this.#show(unread, hasCommands);
       // What a timer starts may be a resource of its own.
       if (isTimer(unit)) return { unit, parts: shown.filter((each) => !hasLoadedDropIn(each)) };
       parts.push(...shown);
@@ -71,16 +74,22 @@ export class SystemctlSession {
     this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
   }
 
-  async #show(names: readonly string[]): Promise<UnitProperties[]> {
+  async #show(names: readonly string[], hasCommands: boolean): Promise<UnitProperties[]> {
+    let stderr = '';
+    const query = async (args: readonly string[]) => {
+      const report = await this.#execute(args);
+      stderr = report.stderr;
+      return report.code === 0 ? report.stdout : '';
+    };
     for (;;) {
-      const report = await this.#execute(showArguments(names));
-      const units = report.code === 0 ? parseUnits(names, report.stdout) : undefined;
+      // The commands of a oneshot unit show whether it is a wrapper.
+      const units = await readProperties(query, names, ({ Type }) => hasCommands || Type === 'oneshot');
       if (units) return units;
-      await this.#pauseAfterSilence(report);
+      await this.#pauseAfterSilence(stderr);
     }
   }
 
-  #pauseAfterSilence({ stderr }: SpawnReport): Promise<void> {
+  #pauseAfterSilence(stderr: string): Promise<void> {
     const [complaint = ''] = stderr.trim().split('\n');
     return this.pause(`systemd does not answer${complaint === '' ? '' : ` (${complaint})`}`);
   }

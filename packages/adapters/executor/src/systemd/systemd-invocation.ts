@@ -2,9 +2,10 @@ import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { Invocation, InvocationHost, NoInvocation, ProcedureReport } from '../agents/invocation.ts';
 import { UNIT_DIRECTORY } from './drop-in.ts';
+import { MAX_OUTPUT_BYTES } from './known-units.ts';
 import { Interruption, SystemctlSession } from './systemctl-session.ts';
 import { explainFailure, explainTimeout } from './unit-failure.ts';
-import { unitName } from './unit-name.ts';
+import { isSingleUnit, unitName } from './unit-name.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import { UNIT_OPERATIONS, type UnitOutcome } from './unit-operations.ts';
 
@@ -14,7 +15,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
   if (systemctl === undefined)
     return { rcCode: OCF.notInstalled, reason: 'systemd is not running on this host' };
   const name = unitName(run.type);
-  if (name.includes('/'))
+  if (!isSingleUnit(name))
     return { rcCode: OCF.notInstalled, reason: `invalid systemd unit name ${run.type}` };
   const operate = UNIT_OPERATIONS[run.operation];
   if (operate === undefined)
@@ -26,6 +27,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
     file: systemctl,
     args: [],
     env: { SYSTEMD_COLORS: '0', SYSTEMD_PAGER: '', LC_ALL: 'C' },
+    maxOutputBytes: MAX_OUTPUT_BYTES,
     exitCode: (code) => code,
     procedure: (context) => {
       const session = new SystemctlSession(context);

@@ -5,7 +5,7 @@ import type { Query } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import type { UnitOutcome } from './unit-operations.ts';
-import { parseUnits, showArguments, type UnitProperties } from './unit-properties.ts';
+import { readProperties, type UnitProperties } from './unit-properties.ts';
 
 const JOURNAL_LINES = 10;
 /** The values of ExecMainCode, which are those of `si_code` in waitid(2). */
@@ -54,7 +54,7 @@ export async function explainTimeout(
   systemctl: string,
 ): Promise<Explanation> {
   const query = context.failureQuery();
-  const [unit] = parseUnits([name], await query(systemctl, showArguments([name]))) ?? [];
+  const [unit] = (await readProperties((args) => query(systemctl, args), [name])) ?? [];
   const journal = unit ? await journalOf(unit, systemctl, query) : '';
   const reason = obstacle && `${run.operation} did not finish within ${run.timeoutMs} ms: ${obstacle}`;
   return explanation([stderr, journal], reason ?? '');

@@ -108,6 +108,9 @@ function settingsIn(texts: readonly string[]): [string, string][] {
   let settings: [string, string][] = [];
   for (const [, name = '', value = ''] of texts
     .join('\n')
+    // A continued line belongs to the value before it, which may be a script. A comment is not continued.
+    .replace(/^[ \t]*[#;].*\n/gm, '')
+    .replaceAll('\\\n', ' ')
     .matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(.*?)[ \t\r]*$/gm)) {
     if (kindOf(name) === undefined) continue;
     if (value === '') settings = settings.filter(([earlier]) => kindOf(earlier) !== kindOf(name));

@@ -61,7 +61,8 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
   const { name, unitDirectory, session, context } = operation;
   const invalid = invalidUnitCheck(operation.run);
   if (invalid !== undefined) return { rcCode: OCF.notConfigured, problem: invalid };
-  while (isPackageManagerRunning() && (await isBeingInstalled(unitsOf(await session.read(name)), context)))
+  const readUnits = async () => unitsOf(await session.read(name, { hasCommands: true }));
+  while (isPackageManagerRunning() && (await isBeingInstalled(await readUnits(), context)))
     await session.pause(`a package manager has not finished installing ${name}`, INSTALLATION_POLL_MS);
   const wasControlled = hasDropIn(unitDirectory, name);
   let command = 'start';

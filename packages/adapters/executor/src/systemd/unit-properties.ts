@@ -1,3 +1,4 @@
+/** systemctl prints each value of these properties on one line, whatever the unit's file contains. */
 const PROPERTIES = [
   'LoadState',
   'ActiveState',
@@ -10,7 +11,6 @@ const PROPERTIES = [
   'DropInPaths',
   'FragmentPath',
   'UnitFileState',
-  'ExecStart',
   'ConditionResult',
   'ConditionTimestampMonotonic',
   'Result',
@@ -30,7 +30,6 @@ const PROPERTIES = [
   'Persistent',
   'TimersCalendar',
   'ActiveEnterTimestampMonotonic',
-  'ExecStartPre',
   'User',
   'Group',
   'DynamicUser',
@@ -49,22 +48,60 @@ const PROPERTIES = [
   'SendSIGKILL',
 ] as const;
 
-type Property = (typeof PROPERTIES)[number];
+/** systemctl prints the arguments of commands unescaped, so they can look like any other part of its output. */
+const COMMANDS = ['ExecStartPre', 'ExecStart'] as const;
+const COMMAND_START = /^(ExecStart(?:Pre)?)=(\{ path=.*)$/s;
+
+type Property = (typeof PROPERTIES | typeof COMMANDS)[number];
+
+/** Runs systemctl without side effects, and returns its standard output; empty if it fails or is too slow. */
+export type SystemctlQuery = (args: readonly string[]) => Promise<string>;
 
 /** A unit as systemd has shown it. org.freedesktop.systemd1(5) describes the properties; one that it lacks is empty. */
 export type UnitProperties = { readonly name: string } & Readonly<Record<Property, string>>;
 
-/** Returns the arguments with which systemctl prints the properties of units. */
-export function showArguments(names: readonly string[]): string[] {
-  return ['show', `--property=${PROPERTIES.join(',')}`, '--no-pager', '--', ...names];
+/**
+ * Returns the properties of units in the order of their names, or undefined if systemd does not respond.
+ * @param needsCommands whether to read the commands of a service, which takes another query
+ */
+export async function readProperties(
+  query: SystemctlQuery,
+  names: readonly string[],
+  needsCommands: (unit: UnitProperties) => boolean = () => false,
+): Promise<UnitProperties[] | undefined> {
+  const paragraphs = paragraphsOf(await query(showArguments(PROPERTIES, names)));
+  const units = names.map((name, at) => parseUnit(name, paragraphs[at] ?? ''));
+  if (paragraphs.length !== names.length || units.some(({ ActiveState }) => ActiveState === ''))
+    return undefined;
+  const services = units.filter((each) => each.name.endsWith('.service') && needsCommands(each));
+  const texts = await readCommands(
+    query,
+    services.map(({ name }) => name),
+  );
+  const textOf = new Map(services.map((each, at) => [each, texts?.[at]]));
+  return texts && units.map((each) => ({ ...each, ...parseCommands(textOf.get(each) ?? '') }));
 }
 
-/** Parses the output for `showArguments(names)`. Returns undefined unless it has the state of every unit. */
-export function parseUnits(names: readonly string[], output: string): UnitProperties[] | undefined {
-  const paragraphs = output.split('\n\n').filter((each) => each.trim() !== '');
-  if (paragraphs.length !== names.length) return undefined;
-  const units = names.map((name, at) => parseUnit(name, paragraphs[at] ?? ''));
-  return units.every(({ ActiveState }) => ActiveState !== '') ? units : undefined;
+function showArguments(properties: readonly string[], names: readonly string[]): string[] {
+  return ['show', `--property=${properties.join(',')}`, '--no-pager', '--', ...names];
+}
+
+function paragraphsOf(output: string): string[] {
+  return output.split('\n\n').filter((each) => each.trim() !== '');
+}
+
+/** Returns what systemctl prints about the commands of each service. */
+async function readCommands(query: SystemctlQuery, names: readonly string[]): Promise<string[] | undefined> {
+  if (names.length === 0) return [];
+  // With `Id`, a service without commands has a paragraph too. An empty line in a command can thus only add paragraphs.
+  const output = await query(showArguments(['Id', ...COMMANDS], names));
+  if (output === '') return undefined;
+  const paragraphs = names.length === 1 ? [output] : paragraphsOf(output);
+  if (paragraphs.length === names.length) return paragraphs;
+  const half = names.length >> 1;
+  const first = await readCommands(query, names.slice(0, half));
+  const second = first && (await readCommands(query, names.slice(half)));
+  return second && [...first, ...second];
 }
 
 function parseUnit(name: string, paragraph: string): UnitProperties {
@@ -72,11 +109,24 @@ function parseUnit(name: string, paragraph: string): UnitProperties {
   for (const line of paragraph.split('\n')) {
     const at = line.indexOf('=');
     const [key, value] = [line.slice(0, at), line.slice(at + 1)];
-    // A property such as ExecStart has one line for each of its values.
+    // A property such as EnvironmentFiles has one line for each of its values.
     shown.set(key, shown.has(key) ? `${shown.get(key)}\n${value}` : value);
   }
   const values = Object.fromEntries(PROPERTIES.map((key) => [key, shown.get(key) ?? '']));
-  return { name, ...(values as Record<Property, string>) };
+  return { name, ...(values as Record<Property, string>), ...parseCommands('') };
+}
+
+/** Returns one line for each command. A line break in an argument becomes a space. */
+function parseCommands(text: string): Pick<UnitProperties, (typeof COMMANDS)[number]> {
+  const commands: { readonly key: string; line: string }[] = [];
+  for (const line of text.trimEnd().split('\n')) {
+    const [, key, value = ''] = COMMAND_START.exec(line) ?? [];
+    const last = commands.at(-1);
+    if (key !== undefined) commands.push({ key, line: value });
+    else if (last) last.line += ` ${line}`;
+  }
+  const linesOf = (name: string) => commands.flatMap(({ key, line }) => (key === name ? line : [])).join('\n');
+  return { ExecStartPre: linesOf('ExecStartPre'), ExecStart: linesOf('ExecStart') };
 }
 
 /** Splits a list of units. systemctl quotes a name that contains a backslash, as a shell would need it. */

@@ -1,7 +1,7 @@
 import type { UnitRisk } from '@holdfast/model';
-import { type SystemctlQuery, showUnits } from './known-units.ts';
+import { showUnits } from './known-units.ts';
 import { unitOf } from './unit-name.ts';
-import { isDown, startedNames, type UnitProperties, unitsIn } from './unit-properties.ts';
+import { isDown, type SystemctlQuery, startedNames, type UnitProperties, unitsIn } from './unit-properties.ts';
 import {
   instancePattern,
   isWrapper,

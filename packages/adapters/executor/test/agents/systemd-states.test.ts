@@ -21,6 +21,7 @@ cd ${directory}; echo "$1" >> calls
 if [ "$(grep -cx "$1" calls)" -le "$(cat "lost-$1" 2> /dev/null || echo 0)" ]; then
   echo 'Warning! D-Bus connection terminated.' >&2; exit 1
 fi
+[ "$1 $4" != 'stop disconnected.service' ] || { echo "Failed to stop $4: Unit $4 not loaded." >&2; exit 5; }
 [ "$1" = show ] || exit 0
 shift 4
 for unit; do cat "$unit"; echo; done`;
@@ -146,4 +147,23 @@ test.each([
   show('b', b);
   const timeoutMs = 'opStatus' in result ? 1000 : 10_000;
   expect(await host.run('systemd:stack', operation, { timeoutMs })).toMatchObject(result);
+});
+
+test('a wrapper is stopped although the properties of its parts exceed the output of an agent', async () => {
+  const parts = Array.from({ length: 40 }, (_, at) => `part${at}`);
+  const names = parts.map((each) => `${each}.service`).join(' ');
+  show('many', `${WRAPPER.replace('=active', '=inactive')},Wants=${names},ConsistsOf=${names}`);
+  for (const part of parts) show(part, `ActiveState=inactive,Environment=A=${'a'.repeat(2000)}`);
+  expect(await host.run('systemd:many', 'stop', { timeoutMs: 10_000 })).toMatchObject({ rcCode: OCF.ok });
+});
+
+test.each(['web@', 'web*', 'my web'])('%s is not a unit, and systemd is not asked about it', async (name) => {
+  const result = await host.run(`systemd:${name}`, 'monitor', { timeoutMs: 2000 });
+  expect([result.rcCode, callsOf('show')]).toEqual([OCF.notInstalled, 0]);
+});
+
+test('the name of a unit is not taken for a lost connection', async () => {
+  show('disconnected', 'ActiveState=inactive,LoadState=not-found');
+  const result = await host.run('systemd:disconnected', 'stop', { timeoutMs: 3000 });
+  expect([result.rcCode, callsOf('stop')]).toEqual([OCF.ok, 1]);
 });
