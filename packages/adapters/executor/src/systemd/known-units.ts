@@ -27,7 +27,7 @@ export async function knownUnits(
   return shown && new Set([...shown].flatMap(([name, { LoadState }]) => (LoadState === 'not-found' ? [] : name)));
 }
 
-/** Returns the properties of units by name, or undefined if systemd does not respond. Invalid names are left out. */
+/** Returns the properties of units by the names given, or undefined if systemd does not respond. Invalid names are left out. */
 export async function showUnits(
   query: SystemctlQuery,
   units: readonly string[],
@@ -35,7 +35,7 @@ export async function showUnits(
 ): Promise<Map<string, UnitProperties> | undefined> {
   const names = [...new Set(units)].filter(isSingleUnit);
   const shown = names.length === 0 ? [] : await readProperties(query, names, () => hasCommands);
-  return shown && new Map(shown.map((each) => [each.name, each]));
+  return shown && new Map(shown.map((each, at) => [names[at] ?? each.name, each]));
 }
 
 function outputOf(systemctl: string, args: readonly string[]): Promise<string> {

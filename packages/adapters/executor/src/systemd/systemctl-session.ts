@@ -63,7 +63,7 @@ export class SystemctlSession {
       if (isTimer(unit)) return { unit, parts: shown.filter((each) => !hasLoadedDropIn(each)) };
       parts.push(...shown);
       const inner = new Set(shown.filter(isWrapper).flatMap(partNames));
-      unread = [...inner].filter((each) => each !== name && parts.every((part) => part.name !== each));
+      unread = [...inner].filter((each) => each !== unit.name && parts.every((part) => part.name !== each));
     }
     return { unit, parts };
   }

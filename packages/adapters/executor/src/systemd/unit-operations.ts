@@ -203,7 +203,7 @@ async function release(
   isOutdated: boolean,
 ): Promise<void> {
   const units = unitsOf(tree);
-  for (const each of units) removeDropIn(unitDirectory, each.name);
+  for (const each of new Set([name, ...namesOf(units)])) removeDropIn(unitDirectory, each);
   const failed = units.filter(({ ActiveState }) => ActiveState === 'failed');
   if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
   if (isOutdated || (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn)))

@@ -57,7 +57,10 @@ type Property = (typeof PROPERTIES | typeof COMMANDS)[number];
 /** Runs systemctl without side effects, and returns its standard output; empty if it fails or is too slow. */
 export type SystemctlQuery = (args: readonly string[]) => Promise<string>;
 
-/** A unit as systemd has shown it. org.freedesktop.systemd1(5) describes the properties; one that it lacks is empty. */
+/**
+ * A unit as systemd has shown it. org.freedesktop.systemd1(5) describes the properties; one that it lacks is empty.
+ * `name` is its `Id`, even if it was asked for by an alias.
+ */
 export type UnitProperties = { readonly name: string } & Readonly<Record<Property, string>>;
 
 /**
@@ -69,7 +72,7 @@ export async function readProperties(
   names: readonly string[],
   needsCommands: (unit: UnitProperties) => boolean = () => false,
 ): Promise<UnitProperties[] | undefined> {
-  const paragraphs = paragraphsOf(await query(showArguments(PROPERTIES, names)));
+  const paragraphs = paragraphsOf(await query(showArguments(['Id', ...PROPERTIES], names)));
   const units = names.map((name, at) => parseUnit(name, paragraphs[at] ?? ''));
   if (paragraphs.length !== names.length || units.some(({ ActiveState }) => ActiveState === ''))
     return undefined;
@@ -113,7 +116,7 @@ function parseUnit(name: string, paragraph: string): UnitProperties {
     shown.set(key, shown.has(key) ? `${shown.get(key)}\n${value}` : value);
   }
   const values = Object.fromEntries(PROPERTIES.map((key) => [key, shown.get(key) ?? '']));
-  return { name, ...(values as Record<Property, string>), ...parseCommands('') };
+  return { name: shown.get('Id') ?? name, ...(values as Record<Property, string>), ...parseCommands('') };
 }
 
 /** Returns one line for each command. A line break in an argument becomes a space. */

@@ -41,3 +41,8 @@ test('a continued line of a command is no setting', async () => {
     { path: '/real', what: 'file' },
   ]);
 });
+
+test('a unit that is asked for by an alias has its own name', async () => {
+  const units = await readUnits(async () => 'Id=mariadb.service\nActiveState=active\n', ['systemd:mysql']);
+  expect(units?.get('mysql.service')?.name).toBe('mariadb.service');
+});
