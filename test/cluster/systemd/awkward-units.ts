@@ -24,7 +24,6 @@ const UNITS = {
   'shop.service':
     '[Unit]\nWants=shop@main.service\n[Service]\nType=oneshot\nExecStart=/bin/true\nRemainAfterExit=on',
   'shop@.service': `[Unit]\nPartOf=shop.service\nBefore=shop.service\n${SERVICE}Restart=always`,
-  'plain.socket': '[Socket]\nListenStream=8080\n[Install]\nWantedBy=sockets.target',
 };
 
 export const reason = installedMachinesSkipReason();
@@ -38,8 +37,6 @@ export function useAwkwardUnits() {
     until(`"${host.name} ${what}"`, 30_000, () => log().includes(`${host.name} ${what}`));
   const delayStops = (isSlow: boolean) => writeFileSync(join(pair.shared, 'slow'), isSlow ? 'yes' : '');
   const clearLog = () => writeFileSync(join(pair.shared, 'shop.log'), '');
-  const unitWarnings = async () =>
-    ((await pair.status()).warningDetails ?? []).filter(({ code }) => code === 'UNIT_UNCONTROLLED');
 
   /** Lets the cluster start a unit. Returns the active host and the other one. */
   async function run(unit: string, stopTimeoutMs?: number): Promise<[SystemdContainer, SystemdContainer]> {
@@ -73,7 +70,7 @@ export function useAwkwardUnits() {
     await pair.form(`--detection-timeout ${GENEROUS_TIMING.detectionTimeoutMs}ms`);
     for (const [name, text] of Object.entries({ ...UNITS, shop: PROGRAM }))
       writeFileSync(join(pair.shared, name), `${text}\n`);
-    await pair.onBoth(`cd /mnt/shared; install shop /srv/; cp *.service *.socket /etc/systemd/system/
+    await pair.onBoth(`cd /mnt/shared; install shop /srv/; cp *.service /etc/systemd/system/
       touch /etc/shop.conf; systemctl daemon-reload`);
   });
 
@@ -86,5 +83,5 @@ export function useAwkwardUnits() {
     pair.power.executed.length = 0;
   });
 
-  return { pair, log, logged, unitWarnings, run, moveSlowly };
+  return { pair, log, logged, run, moveSlowly };
 }

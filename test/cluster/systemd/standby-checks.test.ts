@@ -241,7 +241,7 @@ describe.skipIf(reason)('a pair of systemd hosts', { timeout: 600_000 }, () => {
     });
   });
 
-  test('judges a unit by its answers, reloads it, and stops its second instance', async () => {
+  test('judges a unit by its answers, reloads it, and lets it be restarted in place', async () => {
     await run(
       [
         'primitive late systemd:late params ready_http=http://127.0.0.1:8080/ ready_timeout=2s op monitor interval=3s',
@@ -251,10 +251,9 @@ describe.skipIf(reason)('a pair of systemd hosts', { timeout: 600_000 }, () => {
     await fetches();
     expect(await m2.type('holdfast resource reload service')).toBe('late is reloaded on m1\n');
     await pair.onBoth('systemctl restart late');
-    await until('the end of the second instance', 15_000, () => pair.hostsOf('late').length === 1);
     await until('the restart', 30_000, fetches);
     expect([log().sort(), (await pair.status()).failures]).toEqual([
-      ['m1 reloaded', 'm1 started', 'm1 started', 'm2 started'],
+      ['m1 reloaded', 'm1 started', 'm1 started'],
       [],
     ]);
     await pause(20_000);

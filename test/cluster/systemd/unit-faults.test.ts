@@ -6,7 +6,7 @@ import { until } from '../../harness/timing.ts';
 import { reason, useAwkwardUnits } from './awkward-units.ts';
 
 describe.skipIf(reason)('a systemd unit', () => {
-  const { pair, log, logged, unitWarnings, run, moveSlowly } = useAwkwardUnits();
+  const { pair, log, logged, run, moveSlowly } = useAwkwardUnits();
 
   test('that exits right after its start moves to the other node', async () => {
     const [active, other] = await run('plain');
@@ -46,18 +46,6 @@ describe.skipIf(reason)('a systemd unit', () => {
     await logged(other, 'started');
     expect(log()).toEqual([`${active.name} stopping`, `${active.name} stopped`, `${other.name} started`]);
     expect(pair.power.executed).toEqual([]);
-  });
-
-  test('whose socket is enabled gives a warning at the load, in the check and in the status', async () => {
-    const m2 = pair.machine('m2');
-    const warning = /the unit plain\.socket can start plain on m2.*disable --now plain\.socket/is;
-    await m2.type('systemctl enable --now plain.socket');
-    expect(await pair.manage(['plain'])).toMatch(warning);
-    expect(await m2.type('holdfast cluster check; true')).toMatch(warning);
-    const shown = await until('the warning', 30_000, async () => (await unitWarnings())[0]);
-    expect(shown).toMatchObject({ nodes: ['m2'], text: expect.stringMatching(warning) });
-    await m2.type('systemctl disable --now plain.socket');
-    await until('the end of the warning', 30_000, async () => (await unitWarnings()).length === 0);
   });
 
   test("is not restarted by needrestart if it is the daemon's", async () => {

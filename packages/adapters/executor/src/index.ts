@@ -13,6 +13,7 @@ export { configurationTestOf, hasKnownServer } from './systemd/configuration-tes
 export { hasLoadedDropIn } from './systemd/drop-in.ts';
 export { runningSystemctl } from './systemd/known-units.ts';
 export { isPackageManagerRunning } from './systemd/package-manager.ts';
+export { GUARD_FILE, guardedNames, runsInitScript, UnitGuards } from './systemd/unit-guard.ts';
 export { unitOf } from './systemd/unit-name.ts';
 export {
   createdDirectories,
@@ -21,6 +22,7 @@ export {
   type NeededFile,
   neededFiles,
 } from './systemd/unit-needs.ts';
+export { UnitPermits } from './systemd/unit-permits.ts';
 export { isDown, type SystemctlQuery, type UnitProperties } from './systemd/unit-properties.ts';
 export { readUnits, risksAmong, unitRisks } from './systemd/unit-risks.ts';
 export { servingUnits } from './systemd/unit-verdict.ts';

@@ -139,6 +139,11 @@ export class ClusterNode {
     };
   }
 
+  /** Whether the cluster leaves an instance on a node alone, because of maintenance or as unmanaged (rule 21). */
+  isInMaintenance(instance: string, node: string): boolean {
+    return this.#running?.isInMaintenance(instance, node) === true;
+  }
+
   /** Returns this node's current status report, or undefined during startup. */
   status(): StatusReport | undefined {
     return this.#running?.status();

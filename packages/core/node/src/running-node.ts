@@ -238,6 +238,10 @@ export class RunningNode {
     return this.#parts.view;
   }
 
+  isInMaintenance(instance: string, node: string): boolean {
+    return this.#context.maintenanceScope.coversInstance(instance, node);
+  }
+
   audits(): readonly AuditRecord[] {
     return this.#context.replica.state.audits.records;
   }

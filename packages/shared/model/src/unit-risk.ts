@@ -1,10 +1,9 @@
 /**
- * - `enabled`: `unit` starts the service at boot. It is the resource's unit, its wrapper or one of its parts.
- * - `trigger`: the socket, timer or path `unit` can start the service.
- * - `needed-trigger`: it can, and the service depends on it.
+ * - `enabled`: `unit` has no guard, as for an init script, and starts the service at boot.
+ * - `unguarded`: the guard of `unit` cannot be written.
  * - `empty-wrapper`: the resource's unit stands for units like `unit`, and starts none.
  */
-export const UNIT_RISK_KINDS = ['enabled', 'trigger', 'needed-trigger', 'empty-wrapper'] as const;
+export const UNIT_RISK_KINDS = ['enabled', 'unguarded', 'empty-wrapper'] as const;
 
 /** Something about a host's systemd units that takes a resource out of the cluster's control. */
 export interface UnitRisk {
@@ -21,7 +20,6 @@ export function describeUnitRisk(
 ): { readonly text: string; readonly action: string } {
   const where = `on ${nodes.join(', ')}`;
   const service = agent.replace(/^\w+:/, '');
-  const triggered = `the unit ${unit} can start ${service} ${where} outside the cluster's control`;
   switch (kind) {
     case 'enabled': {
       const isOwn = isOwnUnit({ agent, unit });
@@ -31,12 +29,10 @@ export function describeUnitRisk(
         action: `${where}, run: systemctl disable ${name}`,
       };
     }
-    case 'trigger':
-      return { text: triggered, action: `${where}, run: systemctl disable --now ${unit}` };
-    case 'needed-trigger':
+    case 'unguarded':
       return {
-        text: triggered,
-        action: `disable it, and add systemd:${unit} to the group of the service, before the service`,
+        text: `the guard of the unit ${unit} cannot be written ${where}, so systemd can start it outside the cluster's control`,
+        action: `${where}, make /etc/systemd/system writable`,
       };
     case 'empty-wrapper':
       return {

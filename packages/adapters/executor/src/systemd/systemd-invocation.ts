@@ -8,6 +8,7 @@ import { explainFailure, explainTimeout } from './unit-failure.ts';
 import { isSingleUnit, unitName } from './unit-name.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import { UNIT_OPERATIONS, type UnitOutcome } from './unit-operations.ts';
+import { UnitPermits } from './unit-permits.ts';
 
 /** Builds the procedure for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
@@ -31,7 +32,9 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
     exitCode: (code) => code,
     procedure: (context) => {
       const session = new SystemctlSession(context);
-      return perform({ run, name, unitDirectory, commandDirectory, session, context }, operate, systemctl);
+      const permits = new UnitPermits(unitDirectory);
+      const operation = { run, name, unitDirectory, commandDirectory, permits, session, context };
+      return perform(operation, operate, systemctl);
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { AgentRun } from '@holdfast/ports';
 import type { ProcedureContext } from '../agents/invocation.ts';
 import type { SystemctlSession } from './systemctl-session.ts';
+import type { UnitPermits } from './unit-permits.ts';
 
 /** One operation on a unit, with what it needs from the host. */
 export interface UnitOperation {
@@ -8,6 +9,7 @@ export interface UnitOperation {
   readonly name: string;
   readonly unitDirectory: string;
   readonly commandDirectory: string | undefined;
+  readonly permits: UnitPermits;
   readonly session: SystemctlSession;
   readonly context: ProcedureContext;
 }

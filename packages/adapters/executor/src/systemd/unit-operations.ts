@@ -1,11 +1,11 @@
 import { OCF } from '@holdfast/model';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
-import { processesOf } from './control-group.ts';
 import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
 import { KILL_RESERVE_MS, StopLimit } from './stop-limit.ts';
 import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
+import { guardedNames } from './unit-guard.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import {
   hasJob,
@@ -25,7 +25,7 @@ import {
   verdictOf,
   watchedProcessOf,
 } from './unit-verdict.ts';
-import { isTimer, isWrapper, workingParts } from './wrapper-unit.ts';
+import { isTimer } from './wrapper-unit.ts';
 
 /** The result of an operation, with what is needed to explain a failure. */
 export interface UnitOutcome extends Partial<UnitVerdict> {
@@ -64,37 +64,26 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
   const readUnits = async () => unitsOf(await session.read(name, { hasCommands: true }));
   while (isPackageManagerRunning() && (await isBeingInstalled(await readUnits(), context)))
     await session.pause(`a package manager has not finished installing ${name}`, INSTALLATION_POLL_MS);
-  const wasControlled = hasDropIn(unitDirectory, name);
-  let command = 'start';
-  if (writeDropIn(unitDirectory, name)) {
-    let tree = await session.read(name);
-    const known = new Map(tree.parts.map((each) => [each.name, each]));
-    const written = isWrapper(tree.unit) ? namesOf(workingParts(tree.unit, known)) : [];
+  const isControlled = writeDropIn(unitDirectory, name);
+  let tree = await session.read(name);
+  const guarded = guardedNames(tree.unit, tree.parts);
+  // A socket whose service is skipped fails at the first connection, which may come before the start of the service.
+  setPermits(operation, tree, true, activatedNames(tree.unit));
+  if (isControlled) {
+    const [, ...written] = guarded;
     for (const part of written) writeDropIn(unitDirectory, part);
     if (written.length > 0) tree = await session.read(name);
-    const controlled = [tree.unit, ...tree.parts.filter((each) => written.includes(each.name))];
+    const controlled = unitsOf(tree).filter((each) => guarded.includes(each.name));
     if (!controlled.every(hasLoadedDropIn)) await session.request(['daemon-reload']);
-    if (!wasControlled && isStray(tree, unitDirectory)) command = 'restart';
     if (isTimer(tree.unit)) await prepareTimer(operation, tree);
   }
-  const outcome = await activate(operation, command);
+  const outcome = await activate(operation, 'start');
   return outcome.rcCode === OCF.ok ? awaitAnswer(operation, outcome) : outcome;
 }
 
-/**
- * Whether someone else has started a service, which may then run an outdated program. One that another resource has
- * just started as its dependency is not meant.
- */
-function isStray(tree: UnitTree, unitDirectory: string): boolean {
-  const { WantedBy, RequiredBy, BoundBy, TriggeredBy } = tree.unit;
-  const isRunning = servingUnits(tree).some(
-    (each) => each.name.endsWith('.service') && processesOf(each).length > 0,
-  );
-  const parts = namesOf(tree.parts);
-  const starters = [WantedBy, RequiredBy, BoundBy, TriggeredBy]
-    .flatMap(unitsIn)
-    .filter((each) => !parts.includes(each));
-  return isRunning && !starters.some((each) => hasDropIn(unitDirectory, each));
+/** Returns the units that a socket, path or automount unit starts on demand. */
+function activatedNames(unit: UnitProperties): string[] {
+  return isTimer(unit) ? [] : unitsIn(unit.Triggers);
 }
 
 async function prepareTimer(operation: UnitOperation, tree: UnitTree): Promise<void> {
@@ -149,6 +138,9 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   const interrupted = new Set<string>();
   for (;;) {
     const tree = await session.read(name);
+    // A service that the cluster has started keeps its permit when its socket stops.
+    const activated = activatedNames(tree.unit).filter((each) => !hasDropIn(operation.unitDirectory, each));
+    setPermits(operation, tree, false, activated);
     await limit.watch(unitsOf(tree));
     const remaining = unitsOf(tree).filter((each) => !isStopped(each));
     const [first] = remaining;
@@ -166,7 +158,7 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
       }
       interrupted.add(`the run of ${first.name} was interrupted, because it had not finished in time`);
     }
-    // The job is waiting, or a socket or a package upgrade has replaced it or has started the unit again.
+    // The job is waiting, or another job has replaced it.
     const unmoved = remaining.filter((each) =>
       isDown(each) ? hasJob(each) : each.ActiveState !== 'deactivating',
     );
@@ -178,6 +170,16 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
     }
     await session.pause(leftoversOf(first) ?? `${first.name} is still ${first.ActiveState}`);
   }
+}
+
+/** The name that the resource uses has a permit too: its guard was written before the unit existed, if it is an alias. */
+function setPermits(
+  { name, permits }: UnitOperation,
+  { unit, parts }: UnitTree,
+  isGranted: boolean,
+  others: readonly string[] = [],
+): void {
+  permits.set([name, ...guardedNames(unit, parts), ...others], 'cluster', isGranted);
 }
 
 /**
@@ -228,9 +230,11 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
       continue;
     }
     if (run.intervalMs === 0 && isTimer(tree.unit)) await catchUpRecord(operation);
-    if (run.intervalMs === 0) return { ...probeVerdictOf(tree), mainPid };
-    const verdict = verdictOf(tree);
-    if (run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };
+    const verdict = run.intervalMs === 0 ? probeVerdictOf(tree) : verdictOf(tree);
+    // A unit that was found running may be restarted, as by a package's script. No stop follows a probe that finds none.
+    const isRunning = verdict.rcCode === OCF.ok || verdict.rcCode === OCF.degraded;
+    if (isRunning || run.intervalMs === 0) setPermits(operation, tree, isRunning);
+    if (run.intervalMs === 0 || run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };
     isUpgraded ||= isStoppedByRequest(tree) && isPackageManagerRunning();
     // The daemon has the service started elsewhere meanwhile. Its stop here cancels this monitor.
     if (isUpgraded && verdict.rcCode !== OCF.ok && isPastHalfTime(operation))

@@ -1,5 +1,6 @@
 import { OCF } from '@holdfast/model';
 import { mainProcessOf, processesOf } from './control-group.ts';
+import { hasLoadedDropIn } from './drop-in.ts';
 import { hasJob, isDown, isEnding, type UnitProperties } from './unit-properties.ts';
 import { instancePattern, isTimer, isWrapper, partNames, startedPartNames } from './wrapper-unit.ts';
 
@@ -95,7 +96,8 @@ function isOptional(part: UnitProperties): boolean {
 function verdictOfTimer({ unit, parts }: UnitTree): UnitVerdict {
   const verdict = verdictOfUnit(unit);
   const running = parts.find((job) => !isDown(job));
-  if (verdict.rcCode === OCF.notRunning && running)
+  // Where the cluster has not started the timer, a run of the job is a person's, and no instance of the resource.
+  if (verdict.rcCode === OCF.notRunning && running && hasLoadedDropIn(unit))
     return {
       rcCode: OCF.error,
       subject: unit,

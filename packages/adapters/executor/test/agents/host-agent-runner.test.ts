@@ -244,7 +244,9 @@ esac
     expect((await systemd.run('systemd:web', 'promote')).rcCode).toBe(3);
     expect((await systemd.run('systemd:other', 'stop')).rcCode).toBe(0);
     expect((await systemd.run('systemd:web', 'stop')).rcCode).toBe(0);
-    expect(readdirSync(unitDirectory)).toEqual([]);
+    const left = readdirSync(unitDirectory, { recursive: true, encoding: 'utf8' });
+    const directories = ['', '/other.service', '/web.service'].map((each) => `holdfast-permits${each}`);
+    expect(left.sort()).toEqual(directories);
     expect(readFileSync(join(directory, 'reloads'), 'utf8')).toBe('reload\n'.repeat(4));
     await systemd.stop();
   });

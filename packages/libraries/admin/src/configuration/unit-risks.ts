@@ -4,6 +4,7 @@ import {
   describeUnitRisk,
   HoldfastError,
   namedAgents,
+  UNIT_RISK_KINDS,
   type UnitRisk,
 } from '@holdfast/model';
 
@@ -13,7 +14,10 @@ const UNIT_AGENT = /^(?:systemd|service):/;
 export function describeUnitRisks({
   machines,
 }: MachinesReport): { readonly text: string; readonly action: string }[] {
-  const found = machines.flatMap((machine) => risksOf(machine).map((risk) => ({ node: machine.node, risk })));
+  const found = machines
+    .flatMap((machine) => risksOf(machine).map((risk) => ({ node: machine.node, risk })))
+    // The daemon may be of another version.
+    .filter(({ risk }) => UNIT_RISK_KINDS.includes(risk.kind));
   const groups = Map.groupBy(found, ({ risk }) => describeUnitRisk(risk, []).text);
   return [...groups.values()].map((places) =>
     describeUnitRisk(places[0]!.risk, [...new Set(places.map(({ node }) => node))]),

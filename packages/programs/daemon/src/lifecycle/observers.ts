@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { AlertDispatcher, IncidentManager, LeaderlessWatch, OutageWatch } from '@holdfast/alerts';
 import { DrillCoordinator, type OutOfBandRunner } from '@holdfast/drills';
 import type { EarlyWarningMonitor } from '@holdfast/early-warning';
+import { runningSystemctl, UnitGuards, UnitPermits } from '@holdfast/executor';
 import { SPARSE_MESH_LEVEL } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
@@ -10,6 +11,7 @@ import { CertificateWatcher } from '../dashboard/certificate-watcher.ts';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { systemctlQuery } from '../machines/host-unit-risks.ts';
 import type { NodeCore } from '../member/node-core.ts';
+import { GuardKeeper } from '../readiness/guard-keeper.ts';
 import { ReadinessWatcher } from '../readiness/readiness-watcher.ts';
 import { FILES_PROTOCOL } from '../readiness/same-files.ts';
 import { TimerRecordCleaner } from '../readiness/timer-record-cleaner.ts';
@@ -20,6 +22,7 @@ import type { MemberOptions } from './member-options.ts';
 import type { Observer } from './observer.ts';
 
 const UNITS = 'the check of systemd units';
+const GUARDS = 'the guards of systemd units';
 const TIMERS = 'the records of timers';
 const READINESS = 'the checks of readiness';
 /** How long a background check waits for systemd or a peer. Nobody waits for its result. */
@@ -105,13 +108,15 @@ export class Observers {
       onOutage: (outage) => this.incidents.reportOutage(outage),
     });
     const onReadinessError = (error: unknown) => options.faults.report(READINESS, error);
-    const units = new UnitWatcher({
+    const units: UnitWatcher = new UnitWatcher({
       seen,
+      unguarded: () => guards?.failures ?? [],
       query: () => systemctlQuery(runner, CHECK_TIMEOUT_MS),
       onRisks: (warnings) => options.faults.onUnitWarnings(warnings),
       onUpgrade: () => void this.readiness.publish().catch(onReadinessError),
       onError: (error) => options.faults.report(UNITS, error),
     });
+    const guards = guardKeeper(options, node, units);
     this.readiness = new ReadinessWatcher({
       seen,
       units,
@@ -133,6 +138,7 @@ export class Observers {
       ['early warnings', node.early],
       ['the DRBD watcher', new DrbdWatcher({ seen, runner })],
       [UNITS, units],
+      [GUARDS, guards ?? {}],
       [
         TIMERS,
         new TimerRecordCleaner({ seen, isLeader, onError: (error) => options.faults.report(TIMERS, error) }),
@@ -202,6 +208,28 @@ export class Observers {
   #each<T>(call: (observer: Observer) => T): (T | undefined)[] {
     return this.#all.map(([part, observer]) => this.#options.faults.guard(part, () => call(observer)));
   }
+}
+
+function guardKeeper(
+  { configuration, paths, faults }: MemberOptions,
+  { seen, core, runner }: ObservedNode,
+  units: UnitWatcher,
+): GuardKeeper | undefined {
+  const file = runningSystemctl();
+  // The nodes of a development cluster share their host, and must leave nothing behind on it.
+  if (file === undefined || configuration.development.marker !== null) return undefined;
+  const permits = new UnitPermits();
+  const reload = { file, args: ['daemon-reload'], environment: {}, timeoutMs: CHECK_TIMEOUT_MS };
+  return new GuardKeeper({
+    seen,
+    node: () => core.inspect(),
+    isInMaintenance: (instance, node) => core.isInMaintenance?.(instance, node) === true,
+    units,
+    permits,
+    guards: new UnitGuards({ permits, stateDirectory: paths.root }),
+    reload: async () => (await runner.run(reload)) === undefined,
+    onError: (error) => faults.report(GUARDS, error),
+  });
 }
 
 function certificateWatcher({ configuration, first, faults }: MemberOptions): Observer {

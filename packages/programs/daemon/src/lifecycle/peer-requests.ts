@@ -202,7 +202,7 @@ export class PeerRequests {
     const current = applied();
     const [missing, unitRisks, redisRisks] = await Promise.all([
       adapters.missingAgents(configuration, agents),
-      hostUnitRisks(runners.alerts, agents, current),
+      hostUnitRisks(runners.alerts, agents),
       current && agents.includes('ocf:heartbeat:redis') ? hostRedisRisks(current) : [],
     ]);
     const enabled = unitRisks?.flatMap((each) =>

@@ -1,5 +1,5 @@
 import { runningSystemctl, type SystemctlQuery, unitRisks } from '@holdfast/executor';
-import { type Configuration, namedAgents, type UnitRisk } from '@holdfast/model';
+import type { UnitRisk } from '@holdfast/model';
 import type { AlertRunner } from '@holdfast/ports';
 
 /** Shorter than the time for which another node waits for the response. */
@@ -10,10 +10,9 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 export async function hostUnitRisks(
   runner: Pick<AlertRunner, 'run'>,
   agents: readonly string[],
-  configuration: Configuration | undefined,
 ): Promise<UnitRisk[] | undefined> {
   const query = systemctlQuery(runner, TIMEOUT_MS);
-  return query ? unitRisks(query, agents, configuration ? [...namedAgents(configuration).keys()] : []) : [];
+  return query ? unitRisks(query, agents) : [];
 }
 
 /** Returns a function whose calls of systemctl share one timeout, or undefined if systemd is not running. */

@@ -7,6 +7,7 @@ type Query =
   | 'dashboardAuthority'
   | 'nodes'
   | 'addressesOf'
+  | 'isInMaintenance'
   | 'isLinkSilent'
   | 'detectorTiming'
   | 'attributesOf';

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, type Stats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { GUARD_FILE } from '@holdfast/executor';
 import { encodeJson } from '../join/join-requests.ts';
 import { readPeerObject } from '../member/peer-json.ts';
 import { type AbsentStorage, type CheckResult, unchecked, unready } from './check-result.ts';
@@ -139,7 +140,8 @@ async function collect(
 ): Promise<void> {
   // systemd reads only the drop-ins with this suffix.
   const isIgnored = depth > 0 && isBelow(path, [UNIT_DIRECTORY]) && !path.endsWith('.conf');
-  if (isIgnored || isBelow(path, walk.excluded)) return;
+  // Each node writes its own guards.
+  if (isIgnored || basename(path) === GUARD_FILE || isBelow(path, walk.excluded)) return;
   const stats = await stat(path).catch((error) => (isAbsence(error) ? undefined : Promise.reject(error)));
   if (stats?.isFile()) walk.found.set(path, stats);
   if (walk.found.size > MAX_FILES) throw new RangeError(`same-files has more than ${MAX_FILES} files`);

@@ -25,9 +25,9 @@ import type { Observer } from '../lifecycle/observer.ts';
 const TICK_MS = 2000;
 /**
  * Interval at which systemd is asked about all units. It grows with their number, so that the cost does not: systemd
- * loads an inactive unit for each query. Timers are read more often, because nothing else shows a second instance.
+ * loads an inactive unit for each query.
  */
-const READ_MS = { least: 15_000, perUnit: 2400, perTimer: 600 };
+const READ_MS = { least: 15_000, perUnit: 2400 };
 /** Delay after a change of the configuration, so that the starts that follow it come first. */
 const CHANGE_DELAY_MS = 1000;
 /** systemd keeps a link here for each unit with processes. It is only a hint: a probe or systemctl confirms it. */
@@ -37,6 +37,8 @@ export interface UnitWatcherOptions {
   readonly seen: Pick<Cluster, 'self' | 'configuration' | 'request'>;
   /** Returns a function for the queries of one reading, or undefined if systemd is not running. */
   readonly query: () => SystemctlQuery | undefined;
+  /** Returns the units whose guards could not be written. */
+  readonly unguarded: () => readonly UnitRisk[];
   /** Receives this node's warnings whenever they change. */
   readonly onRisks: (warnings: readonly StatusWarning[]) => void;
   /** Called when `upgrading` has changed. */
@@ -46,7 +48,8 @@ export interface UnitWatcherOptions {
 
 /**
  * Watches what systemd and the package manager do with the cluster's units on this host. It acts on no unit itself: it
- * warns of risks, has a second instance probed, and reports a service that an upgrade has stopped.
+ * warns of risks, reports a service that an upgrade has stopped, and has a second instance probed. Only a host without
+ * a guard can have one, or an operator who has started it in maintenance or in an emergency.
  */
 export class UnitWatcher implements Observer {
   /** The resources that a package manager has stopped here. */
@@ -61,7 +64,6 @@ export class UnitWatcher implements Observer {
   #agents: readonly string[] = [];
   #status: StatusReport | undefined;
   #readAtMs = 0;
-  #timersReadAtMs = 0;
   /** Set from when a tick is scheduled until it has finished. */
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
@@ -105,6 +107,11 @@ export class UnitWatcher implements Observer {
     return units !== undefined;
   }
 
+  /** Returns the units that make an instance. A job that runs without its timer has been started by a person. */
+  #instanceOf(agent: string): UnitProperties[] {
+    return this.unitsOf(agent).slice(0, agent.endsWith('.timer') ? 1 : undefined);
+  }
+
   #schedule(afterMs: number): void {
     if (this.#timer !== undefined || this.#isStopped) return;
     const next = () => {
@@ -119,7 +126,6 @@ export class UnitWatcher implements Observer {
 
   async #tick(): Promise<void> {
     if (performance.now() >= this.#readAtMs) await this.#readAll();
-    else await this.#readTimers();
     const { self } = this.#options.seen;
     const status = this.#status;
     if (this.#isStopped || !status?.quorate) return;
@@ -142,7 +148,7 @@ export class UnitWatcher implements Observer {
     const isStray = (unit: UnitProperties) => isActive(unit) && !owned.has(unit.name);
     const strays = resources.filter(
       ({ nodes, guarantee, agent }) =>
-        nodes.length === 1 && guarantee === 'exclusivity' && this.unitsOf(agent).some(isStray),
+        nodes.length === 1 && guarantee === 'exclusivity' && this.#instanceOf(agent).some(isStray),
     );
     this.#strays = new Map(
       strays.map(({ id }) => [id, this.#strays.get(id) ?? { sinceMs: performance.now() }]),
@@ -156,7 +162,6 @@ export class UnitWatcher implements Observer {
   async #readAll(): Promise<void> {
     const agents = this.#agents;
     this.#readAtMs = performance.now() + Math.max(READ_MS.least, READ_MS.perUnit * agents.length);
-    this.#timersReadAtMs = performance.now();
     if (agents.length === 0) this.#units.clear();
     // Silence of systemd does not show that a risk has ended.
     if ((agents.length > 0 && !(await this.read(agents))) || this.#isStopped) return;
@@ -164,15 +169,7 @@ export class UnitWatcher implements Observer {
     // A clone is meant to run on several nodes.
     const resources = configuration.resources.filter(({ kind }) => kind !== 'clone');
     const exclusive = [...namedAgents({ ...configuration, resources }).keys()];
-    this.#publish(risksAmong(this.#units, exclusive, agents));
-  }
-
-  async #readTimers(): Promise<void> {
-    const timers = this.#agents.filter((each) => each.endsWith('.timer'));
-    const intervalMs = Math.max(READ_MS.least, READ_MS.perTimer * timers.length);
-    if (timers.length === 0 || performance.now() < this.#timersReadAtMs + intervalMs) return;
-    this.#timersReadAtMs = performance.now();
-    await this.read(timers);
+    this.#publish([...risksAmong(this.#units, exclusive), ...this.#options.unguarded()]);
   }
 
   /** A probe lets the leader decide, as it does for any instance that it did not expect. */
@@ -186,7 +183,7 @@ export class UnitWatcher implements Observer {
     // The probe may not be allowed on this node, so the pauses between the requests double.
     if (!seenStray || nowMs - reportedAtMs < Math.max(READ_MS.least, reportedAtMs - sinceMs)) return;
     seenStray.reportedAtMs = nowMs;
-    if (!(await this.read([agent])) || !this.unitsOf(agent).some((each) => isStray(each) && !isDown(each)))
+    if (!(await this.read([agent])) || !this.#instanceOf(agent).some((each) => isStray(each) && !isDown(each)))
       return;
     // The status may not show yet that the cluster has started the unit here.
     if (this.unitsOf(agent).some(hasLoadedDropIn)) return;

@@ -1,0 +1,101 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { UnitGuards, UnitPermits, type UnitProperties, unitOf } from '@holdfast/executor';
+import { parseCrm } from '@holdfast/formats';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { GuardKeeper } from '../../src/readiness/guard-keeper.ts';
+
+const WEB = 'primitive web systemd:web';
+
+/** A node `m1` with its own directories for units. */
+function host(statements: string) {
+  const root = mkdtempSync(join(tmpdir(), 'holdfast-guards-'));
+  const [etc, run] = [join(root, 'etc'), join(root, 'run')];
+  for (const each of [etc, run]) mkdirSync(each);
+  const permits = new UnitPermits(run);
+  const guards = new UnitGuards({ permits, stateDirectory: '/var/lib/holdfast', directory: etc });
+  const state = {
+    configuration: parseCrm(statements).configuration,
+    authority: true,
+    featureLevel: 11,
+    holders: new Map([['web', [{ node: 'm2', incarnation: 1 }]]]),
+    inMaintenance: [] as string[],
+  };
+  const reload = vi.fn(async () => true);
+  const unit = (agent: string) => ({ name: unitOf(agent), ExecStart: 'works' }) as UnitProperties;
+  const keeper = new GuardKeeper({
+    seen: { self: 'm1', configuration: () => ({ configuration: state.configuration }) as never },
+    node: () => state,
+    isInMaintenance: (_, node) => state.inMaintenance.includes(node),
+    units: { unitsOf: (agent) => [unit(agent)], read: async () => true },
+    permits,
+    guards,
+    reload,
+    onError: (error) => expect.unreachable(String(error)),
+  });
+  keeper.start();
+  onTestFinished(() => {
+    keeper.stop();
+    rmSync(root, { recursive: true });
+  });
+  const probe = () => permits.set(['web.service'], 'cluster', false);
+  const guarded = () => keeper.update().then(async () => [...(await guards.list())]);
+  const permitted = () => keeper.update().then(() => readdirSync(permits.directoryOf('web.service')));
+  return { etc, state, keeper, permits, reload, probe, guarded, permitted };
+}
+
+test('a unit is guarded from its probe until its resource is deleted', async () => {
+  const { etc, state, reload, probe, guarded } = host(WEB);
+  expect(await guarded()).toEqual([]);
+  probe();
+  expect([await guarded(), await guarded()]).toEqual([['web.service'], ['web.service']]);
+  state.configuration = { ...state.configuration, resources: [] };
+  expect([await guarded(), readdirSync(etc), reload.mock.calls.length]).toEqual([[], [], 2]);
+});
+
+test.each([
+  [`${WEB}\nclone all web`, []],
+  [`${WEB}\nclone one web meta clone-max=1`, ['web.service']],
+  [`${WEB}\ngroup site web\nlocation own site resource-discovery=never -inf: m1`, []],
+  [`${WEB}\nlocation own web resource-discovery=never -inf: m2`, ['web.service']],
+])('%j guards %j', async (statements, units) => {
+  const { probe, guarded } = host(statements);
+  probe();
+  expect(await guarded()).toEqual(units);
+});
+
+test.each([{ authority: false }, { featureLevel: 10 }])('nothing is written with %j', async (change) => {
+  const { state, probe, guarded } = host(WEB);
+  Object.assign(state, change);
+  probe();
+  expect(await guarded()).toEqual([]);
+});
+
+test('maintenance permits a start, unless the cluster still manages the instance on another node', async () => {
+  const { state, probe, permitted } = host(WEB);
+  probe();
+  state.inMaintenance = ['m1'];
+  expect(await permitted()).toEqual([]);
+  state.inMaintenance = ['m1', 'm2'];
+  expect(await permitted()).toEqual(['maintenance']);
+  state.inMaintenance = [];
+  expect(await permitted()).toEqual([]);
+});
+
+test("the guards of the host's other daemon are left alone", async () => {
+  const { etc, permits, guarded } = host(WEB);
+  await new UnitGuards({ permits, stateDirectory: '/srv/other', directory: etc }).write('db.service');
+  expect([await guarded(), readdirSync(etc)]).toEqual([[], ['db.service.d']]);
+});
+
+test('a guard that cannot be written is reported, and a reload that fails is repeated', async () => {
+  const { etc, keeper, permits, reload, probe } = host(`${WEB}\nprimitive db systemd:db`);
+  writeFileSync(join(etc, 'web.service.d'), '');
+  probe();
+  permits.set(['db.service'], 'cluster', false);
+  reload.mockResolvedValueOnce(false);
+  for (let round = 0; round < 3; round++) await keeper.update();
+  expect(keeper.failures).toEqual([{ agent: 'systemd:web', kind: 'unguarded', unit: 'web.service' }]);
+  expect(reload).toHaveBeenCalledTimes(2);
+});
