@@ -80,7 +80,9 @@ describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
     beforeAll(() => run('oldstore'), 600_000);
 
     test('is not started on the standby by a person, who finds the reason', async () => {
-      await m2.type('for name in store oldstore; do for n in $(seq 10); do systemctl start $name; done; done');
+      await m2.type(
+        'for name in store oldstore; do for n in $(seq 10); do systemctl start $name; done; done',
+      );
       expect(await m2.type('systemctl status store --no-pager --full; true')).toMatch(
         /only the Holdfast cluster may start.* was skipped/,
       );
@@ -88,8 +90,12 @@ describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
     });
 
     test('is not started there by other units, which do not fail', async () => {
-      await pair.onBoth('systemctl restart wants needs && systemctl is-active wants && systemctl is-active needs');
-      await m2.type(`systemctl start store.socket; curl --noproxy '*' -sm 1 127.0.0.1:8080; systemctl stop store.socket`);
+      await pair.onBoth(
+        'systemctl restart wants needs && systemctl is-active wants && systemctl is-active needs',
+      );
+      await m2.type(
+        `systemctl start store.socket; curl --noproxy '*' -sm 1 127.0.0.1:8080; systemctl stop store.socket`,
+      );
       expect(log()).toEqual([]);
     });
 
@@ -160,7 +166,8 @@ describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
 
     test('is an ordinary unit once its resource is deleted', async () => {
       await pair.unmanage();
-      for (const each of pair.machines) await until('no guard', 10_000, async () => !(await isGuarded(each, 'store')));
+      for (const each of pair.machines)
+        await until('no guard', 10_000, async () => !(await isGuarded(each, 'store')));
       await pair.onBoth('systemctl start store && systemctl is-active store && systemctl stop store');
       await pair.onBoth('test ! -e /etc/systemd/system/store.service.d');
     });
@@ -186,7 +193,9 @@ describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
 
   test('that is a timer lets a job finish that a person has started on the standby', async () => {
     await run('job.timer');
-    await m2.type('systemctl start --no-block job; systemctl start job.timer; ! systemctl is-active job.timer');
+    await m2.type(
+      'systemctl start --no-block job; systemctl start job.timer; ! systemctl is-active job.timer',
+    );
     await m2.type('holdfast resource refresh server');
     // Longer than the interval at which a node reads its units.
     await pause(20_000);

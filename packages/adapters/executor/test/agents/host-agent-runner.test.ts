@@ -211,7 +211,7 @@ state=${directory}/state
 case "$1" in
   start) [ "$3" = web.service ] || exit 5; echo active > $state;;
   stop) [ "$4" = web.service ] || exit 5; echo inactive > $state;;
-  daemon-reload) echo reload >> ${directory}/reloads; find ${directory}/units -type f > ${directory}/loaded;;
+  daemon-reload) echo reload >> ${directory}/reloads; find ${directory}/units -name '*.conf' > ${directory}/loaded;;
   show) for unit; do :; done
         [ "$unit" = web.service ] && load=loaded || load=not-found
         echo "DropInPaths=$(grep -s "$unit" ${directory}/loaded)"

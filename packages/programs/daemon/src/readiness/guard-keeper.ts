@@ -171,7 +171,9 @@ export class GuardKeeper implements Observer {
 function subjectsOf(facts: ConfigurationFacts, { constraints }: Configuration, self: string): Subject[] {
   const undiscovered = new Set(
     constraints.flatMap((each) =>
-      each.kind === 'location' && each.node === self && each.resourceDiscovery === 'never' ? [each.resource] : [],
+      each.kind === 'location' && each.node === self && each.resourceDiscovery === 'never'
+        ? [each.resource]
+        : [],
     ),
   );
   return [...facts.primitives].flatMap(([id, { primitive, parents }]) => {

@@ -183,7 +183,10 @@ export class UnitWatcher implements Observer {
     // The probe may not be allowed on this node, so the pauses between the requests double.
     if (!seenStray || nowMs - reportedAtMs < Math.max(READ_MS.least, reportedAtMs - sinceMs)) return;
     seenStray.reportedAtMs = nowMs;
-    if (!(await this.read([agent])) || !this.#instanceOf(agent).some((each) => isStray(each) && !isDown(each)))
+    if (
+      !(await this.read([agent])) ||
+      !this.#instanceOf(agent).some((each) => isStray(each) && !isDown(each))
+    )
       return;
     // The status may not show yet that the cluster has started the unit here.
     if (this.unitsOf(agent).some(hasLoadedDropIn)) return;

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UnitGuards, UnitPermits, type UnitProperties, unitOf } from '@holdfast/executor';
-import { parseCrm } from '@holdfast/formats';
+import { readConfiguration } from '@holdfast/formats';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { GuardKeeper } from '../../src/readiness/guard-keeper.ts';
 
@@ -16,7 +16,7 @@ function host(statements: string) {
   const permits = new UnitPermits(run);
   const guards = new UnitGuards({ permits, stateDirectory: '/var/lib/holdfast', directory: etc });
   const state = {
-    configuration: parseCrm(statements).configuration,
+    configuration: readConfiguration(statements),
     authority: true,
     featureLevel: 11,
     holders: new Map([['web', [{ node: 'm2', incarnation: 1 }]]]),
