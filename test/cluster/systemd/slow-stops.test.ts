@@ -25,10 +25,11 @@ describe.skipIf(reason)('a service that stops slowly', { timeout: 600_000 }, () 
   const saved = () => join(pair.shared, 'saved');
 
   /** Starts and stops a resource, and returns what the stop has printed. */
-  async function stop(agent: string, timeout: string): Promise<string> {
+  async function stop(agent: string, timeout?: string): Promise<string> {
     rmSync(saved(), { force: true });
     await pair.onBoth('rm -f /run/ready');
-    await pair.load(`primitive queue ${agent} ${READY} op stop timeout=${timeout}\ngroup service queue`);
+    const operation = timeout === undefined ? '' : `op stop timeout=${timeout}`;
+    await pair.load(`primitive queue ${agent} ${READY} ${operation}\ngroup service queue`);
     await m1.type('holdfast resource start service');
     return m1.type('holdfast resource stop service --yes 2>&1');
   }
@@ -64,10 +65,16 @@ describe.skipIf(reason)('a service that stops slowly', { timeout: 600_000 }, () 
     expect(existsSync(saved())).toBe(true);
   });
 
+  test('gets the time that its unit allows if its stop has no timeout', async () => {
+    expect(await stop(await unit(25, 'TimeoutStopSec=40s'))).not.toContain('killed');
+    expect([existsSync(saved()), pair.power.executed]).toEqual([true, []]);
+  });
+
   test.each([
     ['a command', () => command(1000), '8s'],
     ['a unit', () => unit(1000), '20s'],
     ['a unit with a limit of its own', () => unit(12, 'TimeoutStopSec=6s'), '60s'],
+    ['a unit whose stop has no timeout', () => unit(1000), undefined],
   ])('is killed in time, and the command and the history say so: %s', async (_name, agent, timeout) => {
     const since = new Date().toISOString();
     const said = /queue on m\d: .*killed/;

@@ -7,13 +7,14 @@ import {
   type ReportedState,
   type ReportRegistry,
 } from '@holdfast/cluster-state';
-import type {
-  ActionGraph,
-  ClusterInformation,
-  Configuration,
-  ConfigurationFacts,
-  GraphAction,
-  ResourceHistory,
+import {
+  type ActionGraph,
+  type ClusterInformation,
+  type Configuration,
+  type ConfigurationFacts,
+  type GraphAction,
+  type ResourceHistory,
+  withUnitStopTimeout,
 } from '@holdfast/model';
 import { absenceHolds } from './engine-input/absent-nodes.ts';
 import { withAgentMissingFailures, withGrantedRole } from './engine-input/agent-missing-probes.ts';
@@ -101,6 +102,7 @@ const CONFIGURATION_STEPS: readonly Step<Configuration, ConfigurationSources>[] 
     fencing ? withUnfencing(configuration, unfences) : configuration,
   withMembers,
   withDerivedOptions,
+  (configuration, { state }) => withUnitStopTimeout(configuration, state.featureLevel),
 ];
 
 const INPUT_STEPS: readonly Step<ClusterInformation, InputSources>[] = [

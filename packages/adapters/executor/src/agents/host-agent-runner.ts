@@ -200,7 +200,9 @@ export class HostAgentRunner implements AgentRunner {
     entry.file = this.#broken.fileOf(run);
     const { file, args, env } = invocation;
     const maxOutputBytes =
-      run.operation === 'meta-data' ? METADATA_MAX_BYTES : (invocation.maxOutputBytes ?? this.#options.maxOutputBytes ?? 65_536);
+      run.operation === 'meta-data'
+        ? METADATA_MAX_BYTES
+        : (invocation.maxOutputBytes ?? this.#options.maxOutputBytes ?? 65_536);
     const limits = { graceMs: this.#options.graceMs ?? 2000, killWaitMs: this.#options.killWaitMs ?? 5000 };
     const keepsHost = ADDRESS_ACTIONS.has(run.operation) || isUrgentAddressChange(run);
     const reuse = {

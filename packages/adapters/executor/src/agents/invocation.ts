@@ -26,6 +26,10 @@ export interface ProcedureContext {
     timeoutMs: number;
   }): Promise<SpawnReport>;
   remainingMs(): number;
+  /** The timeout of the whole operation. */
+  timeoutMs(): number;
+  /** Sets that timeout, at most to the one with which the operation was requested. */
+  limitTo(timeoutMs: number): void;
   /** Returns a function for the queries that explain a failure, which have a short timeout of their own. */
   failureQuery(): Query;
   /** Whether the service's main process has just exited, and `mainPid` is not a successor. */

@@ -18,7 +18,8 @@ export async function runProcedure(
 ): Promise<SpawnReport & ProcedureReport> {
   const startMs = performance.now();
   const elapsedMs = () => Math.round(performance.now() - startMs);
-  const remainingMs = () => Math.max(0, request.timeoutMs - elapsedMs());
+  let limitMs = request.timeoutMs;
+  const remainingMs = () => Math.max(0, limitMs - elapsedMs());
   const empty = { type: 'done', id: 0, execTimeMs: 0, stdout: '', stderr: '' } as const;
   const run = (program: Partial<ProgramRun>) =>
     new Promise<SpawnReport>((resolve) => {
@@ -31,6 +32,10 @@ export async function runProcedure(
     execute: (args, { isRepeatable }) => run({ args, isRepeatable }),
     check: (program) => run({ ...program, isRepeatable: true }),
     remainingMs,
+    timeoutMs: () => limitMs,
+    limitTo: (timeoutMs) => {
+      limitMs = Math.min(timeoutMs, request.timeoutMs);
+    },
     isSettling,
     failureQuery: () => failureQuery(spawner),
   };

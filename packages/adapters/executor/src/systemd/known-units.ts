@@ -24,7 +24,9 @@ export async function knownUnits(
   units: readonly string[],
 ): Promise<Set<string> | undefined> {
   const shown = await showUnits((args) => outputOf(systemctl, args), units, { hasCommands: false });
-  return shown && new Set([...shown].flatMap(([name, { LoadState }]) => (LoadState === 'not-found' ? [] : name)));
+  return (
+    shown && new Set([...shown].flatMap(([name, { LoadState }]) => (LoadState === 'not-found' ? [] : name)))
+  );
 }
 
 /** Returns the properties of units by the names given, or undefined if systemd does not respond. Invalid names are left out. */

@@ -1,3 +1,4 @@
+import { UNIT_STOP_TIMEOUT_MS } from '@holdfast/model';
 import { removeDropIn, writeUnitFile } from './drop-in.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import { stopTimeoutMsOf, type UnitProperties } from './unit-properties.ts';
@@ -5,6 +6,24 @@ import { stopTimeoutMsOf, type UnitProperties } from './unit-properties.ts';
 const DROP_IN = '50-holdfast-stop.conf';
 /** The part of a stop's timeout that is kept for SIGKILL and for the unit's `ExecStopPost=`. */
 export const KILL_RESERVE_MS = 10_000;
+/** The default timeout of other operations. */
+const LEAST_TIMEOUT_MS = 20_000;
+/** systemd's `DefaultTimeoutStopSec=`, which is assumed until it has answered. */
+const USUAL_LIMIT_MS = 90_000;
+
+/** Whether the configuration has no timeout for a stop, so that the units decide. */
+export function hasUnitsTimeout({ run }: UnitOperation): boolean {
+  return run.timeoutMs === UNIT_STOP_TIMEOUT_MS;
+}
+
+/**
+ * Returns the time after which systemd must have ended these units. It applies a unit's limit once to `ExecStop=` and
+ * once more after SIGTERM, and units may be ordered after each other.
+ */
+export function timeoutMsFor(units: readonly UnitProperties[] | undefined): number {
+  const limitMs = units?.reduce((sum, each) => sum + stopTimeoutMsOf(each), 0) ?? USUAL_LIMIT_MS;
+  return Math.max(LEAST_TIMEOUT_MS, Math.ceil(2 * limitMs) + KILL_RESERVE_MS);
+}
 
 /**
  * Gives the services of one stop the whole timeout of that operation, and notes which of them did not exit by
@@ -68,7 +87,13 @@ export class StopLimit {
     this.#examined.add(name);
     if (!isLifted(unit)) {
       const gainsTime = waitedMs + context.remainingMs() - KILL_RESERVE_MS > limitMs;
-      if (!gainsTime || !name.endsWith('.service') || unit.SendSIGKILL !== 'yes') return;
+      if (
+        !gainsTime ||
+        hasUnitsTimeout(this.#operation) ||
+        !name.endsWith('.service') ||
+        unit.SendSIGKILL !== 'yes'
+      )
+        return;
       const { code, stdout } = await session.request(['cat'], name);
       if (code !== 0 || /^\s*Timeout(Stop)?Sec\s*=/m.test(stdout)) return;
       if (!writeUnitFile(unitDirectory, `${name}.d/${DROP_IN}`, '[Service]\nTimeoutStopSec=infinity\n'))

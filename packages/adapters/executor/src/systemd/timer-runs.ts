@@ -63,8 +63,8 @@ export async function catchUpRecord(operation: UnitOperation): Promise<void> {
 
 /** Cancels a run that has waited too long for its record, since a stop without a leader must not wait for one. */
 export async function cancelUnrecordedRun(operation: UnitOperation): Promise<void> {
-  const { run, name, session, context } = operation;
-  if (!hasRecorder(operation) || run.timeoutMs - context.remainingMs() < RECORDING_MS) return;
+  const { name, session, context } = operation;
+  if (!hasRecorder(operation) || context.timeoutMs() - context.remainingMs() < RECORDING_MS) return;
   if (!isDown((await session.read(recorderOf(name))).unit)) await session.request(['stop'], recorderOf(name));
 }
 

@@ -56,8 +56,10 @@ export async function explainTimeout(
   const query = context.failureQuery();
   const [unit] = (await readProperties((args) => query(systemctl, args), [name])) ?? [];
   const journal = unit ? await journalOf(unit, systemctl, query) : '';
-  const reason = obstacle && `${run.operation} did not finish within ${run.timeoutMs} ms: ${obstacle}`;
-  return explanation([stderr, journal], reason ?? '');
+  const limit = `${run.operation} did not finish within ${context.timeoutMs()} ms`;
+  // Without a reason, the runner names the timeout that was requested.
+  const reason = obstacle ? `${limit}: ${obstacle}` : context.timeoutMs() < run.timeoutMs ? limit : '';
+  return explanation([stderr, journal], reason);
 }
 
 function explanation(outputs: readonly string[], exitReason: string): Explanation {

@@ -2,7 +2,7 @@ import { OCF } from '@holdfast/model';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
-import { KILL_RESERVE_MS, StopLimit } from './stop-limit.ts';
+import { hasUnitsTimeout, KILL_RESERVE_MS, StopLimit, timeoutMsFor } from './stop-limit.ts';
 import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
 import { guardedNames } from './unit-guard.ts';
@@ -25,7 +25,7 @@ import {
   verdictOf,
   watchedProcessOf,
 } from './unit-verdict.ts';
-import { isTimer } from './wrapper-unit.ts';
+import { isTimer, isWrapper } from './wrapper-unit.ts';
 
 /** The result of an operation, with what is needed to explain a failure. */
 export interface UnitOutcome extends Partial<UnitVerdict> {
@@ -56,6 +56,8 @@ const ENDING_MS = 500;
 /** With less time left, a monitor reports a failed check instead of repeating it and timing out. */
 const LAST_ATTEMPT_MS = 1000;
 const INSTALLATION_POLL_MS = 1000;
+/** How long a stop without a configured timeout lets the processes that a unit has left exit by themselves. */
+const LEFTOVERS_MS = 10_000;
 
 async function start(operation: UnitOperation): Promise<UnitOutcome> {
   const { name, unitDirectory, session, context } = operation;
@@ -128,6 +130,7 @@ function outcomeOfStart(tree: UnitTree): UnitOutcome {
 
 async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   const { run, name, session, context } = operation;
+  if (hasUnitsTimeout(operation)) context.limitTo(timeoutMsFor(undefined));
   const report = await session.request(STOP, name);
   // systemd knows every running unit, even without its file. But a `service` that it does not know may have been
   // started by an init script that has been removed since.
@@ -136,11 +139,13 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   let hasSignalled = false;
   const limit = new StopLimit(operation);
   const interrupted = new Set<string>();
-  for (;;) {
-    const tree = await session.read(name);
-    // A service that the cluster has started keeps its permit when its socket stops.
-    const activated = activatedNames(tree.unit).filter((each) => !hasDropIn(operation.unitDirectory, each));
-    setPermits(operation, tree, false, activated);
+  let tree = await session.read(name);
+  if (hasUnitsTimeout(operation))
+    context.limitTo(timeoutMsFor(isWrapper(tree.unit) ? tree.parts : unitsOf(tree)));
+  // A service that the cluster has started keeps its permit when its socket stops.
+  const activated = activatedNames(tree.unit).filter((each) => !hasDropIn(operation.unitDirectory, each));
+  setPermits(operation, tree, false, activated);
+  for (; ; tree = await session.read(name)) {
     await limit.watch(unitsOf(tree));
     const remaining = unitsOf(tree).filter((each) => !isStopped(each));
     const [first] = remaining;
@@ -164,7 +169,7 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
     );
     if (unmoved.length > 0) await repeatStop(operation, unmoved);
     // With `KillMode=process`, nothing else tells the other processes to exit, and a failed stop would cost the node.
-    if (!hasSignalled && isPastHalfTime(operation) && remaining.every(isDown)) {
+    if (!hasSignalled && hasWaitedForLeftovers(operation) && remaining.every(isDown)) {
       hasSignalled = true;
       await session.request(['kill'], ...namesOf(remaining));
     }
@@ -276,8 +281,16 @@ async function reload({ name, session }: UnitOperation): Promise<UnitOutcome> {
   return outcomeOf(await session.request(['reload'], name));
 }
 
-function isPastHalfTime({ run, context }: UnitOperation): boolean {
-  return context.remainingMs() <= run.timeoutMs / 2;
+function isPastHalfTime({ context }: UnitOperation): boolean {
+  return context.remainingMs() <= context.timeoutMs() / 2;
+}
+
+/** The limit of a unit does not apply to processes that systemd leaves running, so it must not delay their signal. */
+function hasWaitedForLeftovers(operation: UnitOperation): boolean {
+  const { context } = operation;
+  return hasUnitsTimeout(operation)
+    ? context.timeoutMs() - context.remainingMs() >= LEFTOVERS_MS
+    : isPastHalfTime(operation);
 }
 
 /** Whether systemd has not accepted a request. The exit codes for that have the same meaning in OCF. */

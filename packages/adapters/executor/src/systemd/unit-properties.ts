@@ -42,6 +42,7 @@ const PROPERTIES = [
   'LogsDirectory',
   'Where',
   'TimeoutStopUSec',
+  'TimeoutUSec',
   'SendSIGKILL',
 ] as const;
 
@@ -125,7 +126,8 @@ function parseCommands(text: string): Pick<UnitProperties, (typeof COMMANDS)[num
     if (key !== undefined) commands.push({ key, line: value });
     else if (last) last.line += ` ${line}`;
   }
-  const linesOf = (name: string) => commands.flatMap(({ key, line }) => (key === name ? line : [])).join('\n');
+  const linesOf = (name: string) =>
+    commands.flatMap(({ key, line }) => (key === name ? line : [])).join('\n');
   return { ExecStartPre: linesOf('ExecStartPre'), ExecStart: linesOf('ExecStart') };
 }
 
@@ -163,9 +165,12 @@ const SPAN_UNITS_MS: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
-/** Returns how long systemd waits before it kills a service. Days and more count as no limit. */
-export function stopTimeoutMsOf({ TimeoutStopUSec }: UnitProperties): number {
-  const parts = TimeoutStopUSec.split(' ').map((each) => {
+/** Returns how long systemd waits before it kills a service, or the command of a socket or mount. Days and more count as no limit. */
+export function stopTimeoutMsOf({ TimeoutStopUSec, TimeoutUSec }: UnitProperties): number {
+  const span = TimeoutStopUSec || TimeoutUSec;
+  // Other units have no processes.
+  if (span === '') return 0;
+  const parts = span.split(' ').map((each) => {
     const [, count, unit = ''] = /^([\d.]+)([a-z]+)$/.exec(each) ?? [];
     return Number(count) * (SPAN_UNITS_MS[unit] ?? Number.NaN);
   });

@@ -3,7 +3,13 @@ import { showUnits } from './known-units.ts';
 import { runsInitScript } from './unit-guard.ts';
 import { unitOf } from './unit-name.ts';
 import { type SystemctlQuery, type UnitProperties, unitsIn } from './unit-properties.ts';
-import { instancePattern, isWrapper, startedPartNames, workingPartNames, workingParts } from './wrapper-unit.ts';
+import {
+  instancePattern,
+  isWrapper,
+  startedPartNames,
+  workingPartNames,
+  workingParts,
+} from './wrapper-unit.ts';
 
 type Units = ReadonlyMap<string, UnitProperties>;
 
@@ -11,13 +17,19 @@ type Units = ReadonlyMap<string, UnitProperties>;
  * Returns the wrappers of these agents that start nothing, and the init scripts that a boot starts. Returns undefined
  * if systemd does not respond.
  */
-export async function unitRisks(query: SystemctlQuery, agents: readonly string[]): Promise<UnitRisk[] | undefined> {
+export async function unitRisks(
+  query: SystemctlQuery,
+  agents: readonly string[],
+): Promise<UnitRisk[] | undefined> {
   const units = await readUnits(query, agents);
   return units && risksAmong(units, agents);
 }
 
 /** Returns the units of these agents with their parts, or undefined if systemd does not respond. */
-export async function readUnits(query: SystemctlQuery, agents: readonly string[]): Promise<Units | undefined> {
+export async function readUnits(
+  query: SystemctlQuery,
+  agents: readonly string[],
+): Promise<Units | undefined> {
   const units = new Map<string, UnitProperties>();
   for (let unread = agents.flatMap((each) => unitOf(each) ?? []); ; ) {
     const shown = await showUnits(query, unread);

@@ -1,5 +1,5 @@
 import { utcOffsetOf } from '@holdfast/cluster-state';
-import { ownershipSubject } from '@holdfast/model';
+import { ownershipSubject, withUnitStopTimeout } from '@holdfast/model';
 import { endingTimeoutMs } from '@holdfast/policy-engine';
 import type { Uses } from '../node-context.ts';
 
@@ -12,5 +12,6 @@ export function stopOrDemoteTimeoutMs(context: Context, instance: string, task: 
   const nowSeconds = Math.floor(wallMs / 1000);
   const utcOffsetSeconds = utcOffsetOf(context);
   const query = { resource, task, nowSeconds, utcOffsetSeconds };
-  return endingTimeoutMs(replica.state.configuration.configuration, query);
+  const { configuration, featureLevel } = replica.state;
+  return endingTimeoutMs(withUnitStopTimeout(configuration.configuration, featureLevel), query);
 }

@@ -1,10 +1,11 @@
-import type { InstanceOperationOptions } from '@holdfast/model';
+import { type InstanceOperationOptions, UNIT_STOP_TIMEOUT_MS } from '@holdfast/model';
 import type { Action, ClusterState, ResourceInstance } from '../state/index.ts';
 import { findOperation, operationMeta } from '../steps/operation-meta.ts';
 
 /** Operations that may have to run after the resource has been removed from the configuration. */
 const STOP_TASKS = ['stop', 'demote'] as const;
-const DEFAULT_TIMEOUT_MS = '20000';
+/** A stored default would outweigh a shorter timeout that is configured later. */
+const DEFAULT_TIMEOUTS_MS = ['20000', String(UNIT_STOP_TIMEOUT_MS)];
 
 /** Returns whether an action can start an instance or discover one: a start, `migrate_from` or probe. */
 export function startsOrFindsInstance({ task, intervalMs }: Action): boolean {
@@ -24,7 +25,7 @@ export function storedStopOptions(
     const meta = operationMeta(state, resource, { node: undefined, task, intervalMs: 0, config });
     const [timeout, onFail] = [meta.get('timeout'), meta.get('on-fail')];
     const kept = {
-      ...(timeout === undefined || timeout === DEFAULT_TIMEOUT_MS ? {} : { timeout }),
+      ...(timeout === undefined || DEFAULT_TIMEOUTS_MS.includes(timeout) ? {} : { timeout }),
       ...(onFail === undefined ? {} : { 'on-fail': onFail }),
     };
     if (Object.keys(kept).length > 0) options[task] = kept;

@@ -289,7 +289,8 @@ must have different intervals.`,
     example: `${WEB} op monitor interval=10s`,
   },
   timeout: {
-    byDefault: '`20s`',
+    byDefault:
+      '`20s`, but for the stop of a `systemd:` resource [the time that its unit needs](systemd.md#the-timeout-of-a-stop)',
     meaning: `How long the operation may run. After that, the cluster kills the agent and counts the operation as failed. A probe
 without its own timeout uses that of the monitor with the shortest interval. \`holdfast agent show AGENT\` prints the timeouts that
 an agent recommends.`,
