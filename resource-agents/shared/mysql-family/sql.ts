@@ -117,7 +117,12 @@ export class Sql implements SqlClient {
 /** Parses the client's vertical output. */
 export function parseRows(output: string): Row[] {
   return output.split(/^\*+ \d+\. row \*+$/m).flatMap((text) => {
-    const columns = [...text.matchAll(/^ *(\w+): (.*)$/gm)].map(([, name, value]) => [name, value]);
+    const lines = [...text.matchAll(/^( *(\S.*?)): (.*)$/gm)];
+    // The client aligns the names of a row. It does not escape line breaks, and an error may quote a user's statement.
+    const width = lines[0]?.[1]?.length;
+    const columns = lines.flatMap(([, label = '', name = '', value]) =>
+      label.length === width && /^\w+$/.test(name) ? [[name, value]] : [],
+    );
     return columns.length === 0 ? [] : Object.fromEntries(columns);
   });
 }
