@@ -29,7 +29,7 @@ export async function knownUnits(
   );
 }
 
-/** Returns the properties of units by the names given, or undefined if systemd does not respond. Invalid names are left out. */
+/** Returns the units by the names given, without invalid names. Returns undefined if systemd does not respond. */
 export async function showUnits(
   query: SystemctlQuery,
   units: readonly string[],

@@ -3,6 +3,7 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
 import { hasUnitsTimeout, KILL_RESERVE_MS, StopLimit, timeoutMsFor } from './stop-limit.ts';
+import { Interruption } from './systemctl-session.ts';
 import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
 import { guardedNames } from './unit-guard.ts';
@@ -40,7 +41,7 @@ export interface UnitOutcome extends Partial<UnitVerdict> {
 /** The operations that units support. The unit's state decides the result: systemctl only reports that a job has ended. */
 export const UNIT_OPERATIONS: Readonly<Record<string, (operation: UnitOperation) => Promise<UnitOutcome>>> = {
   start,
-  stop,
+  stop: insistOnStop,
   monitor,
   restart: (operation) => activate(operation, 'restart'),
   reload,
@@ -128,9 +129,21 @@ function outcomeOfStart(tree: UnitTree): UnitOutcome {
   return { problem, ...verdict, rcCode: OCF.error };
 }
 
+/** A failed stop costs the node, so one that could not read a control group or a file is repeated until its timeout. */
+async function insistOnStop(operation: UnitOperation): Promise<UnitOutcome> {
+  if (hasUnitsTimeout(operation)) operation.context.limitTo(timeoutMsFor(undefined));
+  for (;;) {
+    try {
+      return await stop(operation);
+    } catch (error) {
+      if (error instanceof Interruption) throw error;
+      await operation.session.pause(`the state of ${operation.name} is unknown: ${error}`);
+    }
+  }
+}
+
 async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   const { run, name, session, context } = operation;
-  if (hasUnitsTimeout(operation)) context.limitTo(timeoutMsFor(undefined));
   const report = await session.request(STOP, name);
   // systemd knows every running unit, even without its file. But a `service` that it does not know may have been
   // started by an init script that has been removed since.
@@ -177,7 +190,7 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   }
 }
 
-/** The name that the resource uses has a permit too: its guard was written before the unit existed, if it is an alias. */
+/** An alias that the resource uses gets a permit too, because a guard may have been written before the unit existed. */
 function setPermits(
   { name, permits }: UnitOperation,
   { unit, parts }: UnitTree,

@@ -165,7 +165,7 @@ const SPAN_UNITS_MS: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
-/** Returns how long systemd waits before it kills a service, or the command of a socket or mount. Days and more count as no limit. */
+/** Returns how long systemd waits before it kills the processes of a unit. Days and more count as no limit. */
 export function stopTimeoutMsOf({ TimeoutStopUSec, TimeoutUSec }: UnitProperties): number {
   const span = TimeoutStopUSec || TimeoutUSec;
   // Other units have no processes.

@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { OCF, OP_STATUS, UNIT_STOP_TIMEOUT_MS } from '@holdfast/model';
@@ -175,3 +175,12 @@ test('a stop without a configured timeout ends when the limits of its unit have 
     exitReason: 'stop did not finish within 21000 ms: web.service is still deactivating',
   });
 }, 60_000);
+
+test('a stop waits for a control group that cannot be read', async () => {
+  mkdirSync(at('group/cgroup.procs'), { recursive: true });
+  show('web', `ActiveState=inactive,ControlGroup=/../../..${at('group')}`);
+  const result = host.run('systemd:web', 'stop');
+  await expect.poll(() => callsOf('show'), { timeout: 10_000 }).toBeGreaterThan(2);
+  rmSync(at('group'), { recursive: true });
+  expect(await result).toMatchObject({ rcCode: OCF.ok });
+});
