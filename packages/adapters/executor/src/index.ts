@@ -13,8 +13,9 @@ export { raisePriority, restorePriority, useRealTimeScheduling } from './spawner
 export { dropOomProtection } from './spawner/oom-protection.ts';
 export { configurationTestOf, hasKnownServer } from './systemd/configuration-tests.ts';
 export { hasLoadedDropIn } from './systemd/drop-in.ts';
-export { runningSystemctl, type SystemctlQuery } from './systemd/known-units.ts';
+export { runningSystemctl } from './systemd/known-units.ts';
 export { isPackageManagerRunning } from './systemd/package-manager.ts';
+export { GUARD_FILE, guardedNames, runsInitScript, UnitGuards } from './systemd/unit-guard.ts';
 export { unitOf } from './systemd/unit-name.ts';
 export {
   createdDirectories,
@@ -23,7 +24,8 @@ export {
   type NeededFile,
   neededFiles,
 } from './systemd/unit-needs.ts';
-export { isDown, type UnitProperties } from './systemd/unit-properties.ts';
+export { UnitPermits } from './systemd/unit-permits.ts';
+export { isDown, type SystemctlQuery, type UnitProperties } from './systemd/unit-properties.ts';
 export { readUnits, risksAmong, unitRisks } from './systemd/unit-risks.ts';
 export { servingUnits } from './systemd/unit-verdict.ts';
 export { workingParts } from './systemd/wrapper-unit.ts';

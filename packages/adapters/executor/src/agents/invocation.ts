@@ -6,6 +6,8 @@ export interface Invocation {
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** Set if the program's output is parsed, and may exceed the limit for agents. */
+  readonly maxOutputBytes?: number;
   /** Maps the program's exit code to an OCF exit code. */
   readonly exitCode: (code: number, report: SpawnReport) => number;
   /** Set if the operation takes several runs of the program, whose arguments the procedure chooses. */
@@ -24,6 +26,10 @@ export interface ProcedureContext {
     timeoutMs: number;
   }): Promise<SpawnReport>;
   remainingMs(): number;
+  /** The timeout of the whole operation. */
+  timeoutMs(): number;
+  /** Sets that timeout, at most to the one with which the operation was requested. */
+  limitTo(timeoutMs: number): void;
   /** Returns a function for the queries that explain a failure, which have a short timeout of their own. */
   failureQuery(): Query;
   /** Whether the service's main process has just exited, and `mainPid` is not a successor. */

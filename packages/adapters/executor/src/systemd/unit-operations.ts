@@ -1,11 +1,12 @@
 import { OCF } from '@holdfast/model';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
-import { processesOf } from './control-group.ts';
 import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
-import { KILL_RESERVE_MS, StopLimit } from './stop-limit.ts';
+import { hasUnitsTimeout, KILL_RESERVE_MS, StopLimit, timeoutMsFor } from './stop-limit.ts';
+import { Interruption } from './systemctl-session.ts';
 import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
+import { guardedNames } from './unit-guard.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import {
   hasJob,
@@ -25,7 +26,7 @@ import {
   verdictOf,
   watchedProcessOf,
 } from './unit-verdict.ts';
-import { isTimer, isWrapper, workingParts } from './wrapper-unit.ts';
+import { isTimer, isWrapper } from './wrapper-unit.ts';
 
 /** The result of an operation, with what is needed to explain a failure. */
 export interface UnitOutcome extends Partial<UnitVerdict> {
@@ -42,7 +43,7 @@ export interface UnitOutcome extends Partial<UnitVerdict> {
  */
 export const UNIT_OPERATIONS: Readonly<Record<string, (operation: UnitOperation) => Promise<UnitOutcome>>> = {
   start,
-  stop,
+  stop: insistOnStop,
   monitor,
   restart: (operation) => activate(operation, 'restart'),
   reload,
@@ -58,44 +59,36 @@ const ENDING_MS = 500;
 /** With less time left, a monitor reports a failed check instead of repeating it and timing out. */
 const LAST_ATTEMPT_MS = 1000;
 const INSTALLATION_POLL_MS = 1000;
+/** How long a stop without a configured timeout lets the processes that a unit has left exit by themselves. */
+const LEFTOVERS_MS = 10_000;
 
 async function start(operation: UnitOperation): Promise<UnitOutcome> {
   const { name, unitDirectory, session, context } = operation;
   const invalid = invalidUnitCheck(operation.run);
   if (invalid !== undefined) return { rcCode: OCF.notConfigured, problem: invalid };
-  while (isPackageManagerRunning() && (await isBeingInstalled(unitsOf(await session.read(name)), context)))
+  const readUnits = async () => unitsOf(await session.read(name, { hasCommands: true }));
+  while (isPackageManagerRunning() && (await isBeingInstalled(await readUnits(), context)))
     await session.pause(`a package manager has not finished installing ${name}`, INSTALLATION_POLL_MS);
-  const wasControlled = hasDropIn(unitDirectory, name);
-  let command = 'start';
-  if (writeDropIn(unitDirectory, name)) {
-    let tree = await session.read(name);
-    const known = new Map(tree.parts.map((each) => [each.name, each]));
-    const written = isWrapper(tree.unit) ? namesOf(workingParts(tree.unit, known)) : [];
+  const isControlled = writeDropIn(unitDirectory, name);
+  let tree = await session.read(name);
+  const guarded = guardedNames(tree.unit, tree.parts);
+  // A socket whose service is skipped fails at the first connection, which may come before the start of the service.
+  setPermits(operation, tree, true, activatedNames(tree.unit));
+  if (isControlled) {
+    const [, ...written] = guarded;
     for (const part of written) writeDropIn(unitDirectory, part);
     if (written.length > 0) tree = await session.read(name);
-    const controlled = [tree.unit, ...tree.parts.filter((each) => written.includes(each.name))];
+    const controlled = unitsOf(tree).filter((each) => guarded.includes(each.name));
     if (!controlled.every(hasLoadedDropIn)) await session.request(['daemon-reload']);
-    if (!wasControlled && isStray(tree, unitDirectory)) command = 'restart';
     if (isTimer(tree.unit)) await prepareTimer(operation, tree);
   }
-  const outcome = await activate(operation, command);
+  const outcome = await activate(operation, 'start');
   return outcome.rcCode === OCF.ok ? awaitAnswer(operation, outcome) : outcome;
 }
 
-/**
- * Whether someone else has started a service, which may then run an outdated program. One that another resource has
- * just started as its dependency is not meant.
- */
-function isStray(tree: UnitTree, unitDirectory: string): boolean {
-  const { WantedBy, RequiredBy, BoundBy, TriggeredBy } = tree.unit;
-  const isRunning = servingUnits(tree).some(
-    (each) => each.name.endsWith('.service') && processesOf(each).length > 0,
-  );
-  const parts = namesOf(tree.parts);
-  const starters = [WantedBy, RequiredBy, BoundBy, TriggeredBy]
-    .flatMap(unitsIn)
-    .filter((each) => !parts.includes(each));
-  return isRunning && !starters.some((each) => hasDropIn(unitDirectory, each));
+/** Returns the units that a socket, path or automount unit starts on demand. */
+function activatedNames(unit: UnitProperties): string[] {
+  return isTimer(unit) ? [] : unitsIn(unit.Triggers);
 }
 
 async function prepareTimer(operation: UnitOperation, tree: UnitTree): Promise<void> {
@@ -138,6 +131,19 @@ function outcomeOfStart(tree: UnitTree): UnitOutcome {
   return { problem, ...verdict, rcCode: OCF.error };
 }
 
+/** A failed stop costs the node, so one that could not read a control group or a file is repeated until its timeout. */
+async function insistOnStop(operation: UnitOperation): Promise<UnitOutcome> {
+  if (hasUnitsTimeout(operation)) operation.context.limitTo(timeoutMsFor(undefined));
+  for (;;) {
+    try {
+      return await stop(operation);
+    } catch (error) {
+      if (error instanceof Interruption) throw error;
+      await operation.session.pause(`the state of ${operation.name} is unknown: ${error}`);
+    }
+  }
+}
+
 async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   const { run, name, session, context } = operation;
   const report = await session.request(STOP, name);
@@ -148,8 +154,13 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   let hasSignalled = false;
   const limit = new StopLimit(operation);
   const interrupted = new Set<string>();
-  for (;;) {
-    const tree = await session.read(name);
+  let tree = await session.read(name);
+  if (hasUnitsTimeout(operation))
+    context.limitTo(timeoutMsFor(isWrapper(tree.unit) ? tree.parts : unitsOf(tree)));
+  // A service that the cluster has started keeps its permit when its socket stops.
+  const activated = activatedNames(tree.unit).filter((each) => !hasDropIn(operation.unitDirectory, each));
+  setPermits(operation, tree, false, activated);
+  for (; ; tree = await session.read(name)) {
     await limit.watch(unitsOf(tree));
     const remaining = unitsOf(tree).filter((each) => !isStopped(each));
     const [first] = remaining;
@@ -167,18 +178,28 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
       }
       interrupted.add(`the run of ${first.name} was interrupted, because it had not finished in time`);
     }
-    // The job is waiting, or a socket or a package upgrade has replaced it or has started the unit again.
+    // The job is waiting, or another job has replaced it.
     const unmoved = remaining.filter((each) =>
       isDown(each) ? hasJob(each) : each.ActiveState !== 'deactivating',
     );
     if (unmoved.length > 0) await repeatStop(operation, unmoved);
     // With `KillMode=process`, nothing else tells the other processes to exit, and a failed stop would cost the node.
-    if (!hasSignalled && isPastHalfTime(operation) && remaining.every(isDown)) {
+    if (!hasSignalled && hasWaitedForLeftovers(operation) && remaining.every(isDown)) {
       hasSignalled = true;
       await session.request(['kill'], ...namesOf(remaining));
     }
     await session.pause(leftoversOf(first) ?? `${first.name} is still ${first.ActiveState}`);
   }
+}
+
+/** An alias that the resource uses gets a permit too, because a guard may have been written before the unit existed. */
+function setPermits(
+  { name, permits }: UnitOperation,
+  { unit, parts }: UnitTree,
+  isGranted: boolean,
+  others: readonly string[] = [],
+): void {
+  permits.set([name, ...guardedNames(unit, parts), ...others], 'cluster', isGranted);
 }
 
 /**
@@ -204,7 +225,7 @@ async function release(
   isOutdated: boolean,
 ): Promise<void> {
   const units = unitsOf(tree);
-  for (const each of units) removeDropIn(unitDirectory, each.name);
+  for (const each of new Set([name, ...namesOf(units)])) removeDropIn(unitDirectory, each);
   const failed = units.filter(({ ActiveState }) => ActiveState === 'failed');
   if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
   if (isOutdated || (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn)))
@@ -229,9 +250,11 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
       continue;
     }
     if (run.intervalMs === 0 && isTimer(tree.unit)) await catchUpRecord(operation);
-    if (run.intervalMs === 0) return { ...probeVerdictOf(tree), mainPid };
-    const verdict = verdictOf(tree);
-    if (run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };
+    const verdict = run.intervalMs === 0 ? probeVerdictOf(tree) : verdictOf(tree);
+    // A unit that was found running may be restarted, as by a package's script. No stop follows a probe that finds none.
+    const isRunning = verdict.rcCode === OCF.ok || verdict.rcCode === OCF.degraded;
+    if (isRunning || run.intervalMs === 0) setPermits(operation, tree, isRunning);
+    if (run.intervalMs === 0 || run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };
     isUpgraded ||= isStoppedByRequest(tree) && isPackageManagerRunning();
     // The daemon has the service started elsewhere meanwhile. Its stop here cancels this monitor.
     if (isUpgraded && verdict.rcCode !== OCF.ok && isPastHalfTime(operation))
@@ -273,8 +296,16 @@ async function reload({ name, session }: UnitOperation): Promise<UnitOutcome> {
   return outcomeOf(await session.request(['reload'], name));
 }
 
-function isPastHalfTime({ run, context }: UnitOperation): boolean {
-  return context.remainingMs() <= run.timeoutMs / 2;
+function isPastHalfTime({ context }: UnitOperation): boolean {
+  return context.remainingMs() <= context.timeoutMs() / 2;
+}
+
+/** The limit of a unit does not apply to processes that systemd leaves running, so it must not delay their signal. */
+function hasWaitedForLeftovers(operation: UnitOperation): boolean {
+  const { context } = operation;
+  return hasUnitsTimeout(operation)
+    ? context.timeoutMs() - context.remainingMs() >= LEFTOVERS_MS
+    : isPastHalfTime(operation);
 }
 
 /** Whether systemd has not accepted a request. The exit codes for that have the same meaning in OCF. */

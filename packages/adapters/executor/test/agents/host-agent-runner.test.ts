@@ -211,7 +211,7 @@ state=${directory}/state
 case "$1" in
   start) [ "$3" = web.service ] || exit 5; echo active > $state;;
   stop) [ "$4" = web.service ] || exit 5; echo inactive > $state;;
-  daemon-reload) echo reload >> ${directory}/reloads; find ${directory}/units -type f > ${directory}/loaded;;
+  daemon-reload) echo reload >> ${directory}/reloads; find ${directory}/units -name '*.conf' > ${directory}/loaded;;
   show) for unit; do :; done
         [ "$unit" = web.service ] && load=loaded || load=not-found
         echo "DropInPaths=$(grep -s "$unit" ${directory}/loaded)"
@@ -244,7 +244,9 @@ esac
     expect((await systemd.run('systemd:web', 'promote')).rcCode).toBe(3);
     expect((await systemd.run('systemd:other', 'stop')).rcCode).toBe(0);
     expect((await systemd.run('systemd:web', 'stop')).rcCode).toBe(0);
-    expect(readdirSync(unitDirectory)).toEqual([]);
+    const left = readdirSync(unitDirectory, { recursive: true, encoding: 'utf8' });
+    const directories = ['', '/other.service', '/web.service'].map((each) => `holdfast-permits${each}`);
+    expect(left.sort()).toEqual(directories);
     expect(readFileSync(join(directory, 'reloads'), 'utf8')).toBe('reload\n'.repeat(4));
     await systemd.stop();
   });
