@@ -84,12 +84,16 @@ const STOPS_HOST: ReadonlySet<string> = new Set(
  */
 const UNDECLARED_FABRIC: ReadonlySet<string> = new Set(['fence_aws_vpc_net']);
 
-/** The agents that switch the outlets of a power distribution unit. A host may have outlets in several of those. */
-const SWITCHES_OUTLETS =
-  /^fence_(apc(_snmp)?|cdu|cyberpower_ssh|eaton_\w+|emerson|eps|ipdu|lindypdu|netio|raritan(_px3)?|tripplite_snmp|wti)$/;
+/** The agents that switch the outlets of a power distribution unit. A host may use several such units. */
+const SWITCHES_OUTLETS: ReadonlySet<string> = new Set(
+  `apc apc_snmp cdu cyberpower_ssh eaton_snmp eaton_ssh emerson eps ipdu lindypdu netio raritan raritan_px3
+  tripplite_snmp wti`
+    .split(/\s+/)
+    .map((name) => `fence_${name}`),
+);
 
 export function switchesOutlets(agent: string): boolean {
-  return SWITCHES_OUTLETS.test(agent);
+  return SWITCHES_OUTLETS.has(agent);
 }
 
 /** Agents that only pretend to be a power switch, for development clusters and demonstrations. */
