@@ -1,16 +1,6 @@
-import {
-  existsSync,
-  lchownSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { existsSync, lchownSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type replication, unlessAbsent } from '@holdfast/agent-sdk';
-import { copyOver } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { replaceServerFile } from './server-file.ts';
 import type { ServerStatus } from './server-status.ts';
@@ -95,19 +85,17 @@ export function keepUnarchivedWal(
     const bytes = BigInt(statSync(source).size);
     // The primary may have been writing a later segment while it was fetched.
     if (bytes === 0n || segmentStart(name, bytes) < from || segmentStart(name, bytes) + bytes > at) continue;
-    const copy = join(keptDirectory(pgdata), name);
     mkdirSync(keptDirectory(pgdata), { recursive: true, mode: 0o700 });
-    copyOver(source, `${copy}.new`);
-    for (const path of [keptDirectory(pgdata), `${copy}.new`]) lchownSync(path, uid, gid);
-    renameSync(`${copy}.new`, copy);
+    lchownSync(keptDirectory(pgdata), uid, gid);
+    copySegment(pgdata, source, join(keptDirectory(pgdata), name));
   }
 }
 
-/** Returns those of the copies to `pg_wal` that the server has removed there. */
+/** Puts those of the named copies back into `pg_wal` that the server has removed there. */
 export function restoreKeptWal(pgdata: string, names: readonly string[]): void {
   for (const name of keptFiles(pgdata).filter((each) => names.includes(each)))
     if (!existsSync(join(pgdata, 'pg_wal', name)))
-      renameSync(join(keptDirectory(pgdata), name), join(pgdata, 'pg_wal', name));
+      copySegment(pgdata, join(keptDirectory(pgdata), name), join(pgdata, 'pg_wal', name));
 }
 
 /** Lists the files that a recovery needs to get from a position to the start of the newest timeline. */
@@ -149,6 +137,10 @@ export function mark(pgdata: string, name: string, status: 'ready' | 'done'): vo
 function readyFiles(pgdata: string): string[] {
   const names = unlessAbsent(() => readdirSync(join(pgdata, 'pg_wal/archive_status'))) ?? [];
   return names.filter((name) => name.endsWith('.ready')).map((name) => name.replace(/\.ready$/, ''));
+}
+
+function copySegment(pgdata: string, from: string, path: string): void {
+  replaceServerFile(pgdata, { path, temporary: `${path}.new` }, readFileSync(from));
 }
 
 function keptFiles(pgdata: string): string[] {

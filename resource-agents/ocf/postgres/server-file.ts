@@ -5,7 +5,7 @@ import { replaceFileSync } from '@holdfast/store/files';
 export function replaceServerFile(
   pgdata: string,
   { path, temporary }: { readonly path: string; readonly temporary: string },
-  text: string,
+  content: string | Uint8Array,
 ): void {
-  replaceFileSync(path, text, { mode: 0o600, owner: statSync(pgdata), temporary, flush: 'content' });
+  replaceFileSync(path, content, { mode: 0o600, owner: statSync(pgdata), temporary, flush: 'content' });
 }
