@@ -65,9 +65,11 @@ location a-spare a 50: m2`);
 
   test('a read-only mount waits for a writer too, whose journal it would replay', async () => {
     await holdfast('resource stop a b');
+    await mounted('');
     await holdfast('resource param b set options ro');
     await holdfast('configure location a-away a -inf: m2');
     await holdfast('resource start a');
+    await mounted('m3 /run/disk-a');
     await holdfast('resource start b --wait 0');
     await pause(5000);
     expect(await mounts()).toBe('m3 /run/disk-a');
