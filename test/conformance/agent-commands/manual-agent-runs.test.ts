@@ -19,7 +19,7 @@ const CONFIGURATION = `
   primitive ip ocf:heartbeat:IPaddr2 meta target-role=Stopped
   primitive g1 ocf:pacemaker:Dummy
   group g g1
-  primitive f1 stonith:null
+  primitive f1 stonith:null meta provides=power
   primitive db ocf:pacemaker:Dummy
   clone db-clone db
   location on-n2 on 50: n2`;

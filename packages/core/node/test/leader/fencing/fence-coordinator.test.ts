@@ -11,7 +11,8 @@ import { createFenceService } from '../../../src/node-fencing.ts';
 
 function coordinator(): FenceCoordinator {
   const configuration = { ...EMPTY_CONFIGURATION, resources: [fenceDevice()] };
-  const state = { members: new Map(), configIndex: 1, configuration: { configuration } };
+  const ownershipRecords = { mayHold: () => false };
+  const state = { members: new Map(), ownershipRecords, configIndex: 1, configuration: { configuration } };
   const replica = { state, facts: new ConfigurationFacts(configuration), consensus: { term: 1, self: 'n1' } };
   const outbox = { log: () => undefined };
   const fenceAgents = { version: 0, traitsOf: traitsByName };
