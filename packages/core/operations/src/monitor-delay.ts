@@ -1,16 +1,14 @@
 import { newestRecord } from '@holdfast/cluster-state';
-import { OCF, OP_STATUS } from '@holdfast/model';
+import { type InstanceRole, OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import { startDelayMs } from '@holdfast/transition';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 
-/** The exit code that a monitor would return after each successful operation. */
-const MONITOR_CODE_AFTER: Readonly<Record<string, number>> = {
-  start: OCF.ok,
-  demote: OCF.ok,
-  migrate_from: OCF.ok,
-  promote: OCF.promoted,
-  stop: OCF.notRunning,
+/** The exit code of a monitor that finds an instance in each role. */
+const MONITOR_CODES: Readonly<Partial<Record<InstanceRole, number>>> = {
+  stopped: OCF.notRunning,
+  unpromoted: OCF.ok,
+  promoted: OCF.promoted,
 };
 
 /**
@@ -24,7 +22,7 @@ export function standInResult(slot: ResourceSlot, job: Job, runId: number): Agen
   const newest = newestRecord(slot.history.toResourceHistory());
   if (newest?.opStatus !== OP_STATUS.done) return undefined;
   const { operation, rcCode } = newest;
-  const shown = operation === 'monitor' ? rcCode : rcCode === OCF.ok && MONITOR_CODE_AFTER[operation];
+  const shown = operation === 'monitor' ? rcCode : rcCode === OCF.ok && MONITOR_CODES[slot.history.role];
   if (shown !== job.targetRc) return undefined;
   return { runId, rcCode: shown, opStatus: OP_STATUS.done, execTimeMs: 0, queueTimeMs: 0 };
 }

@@ -1,12 +1,14 @@
-import { isFailedMigration, MIGRATION_CHECK, provesStopped } from '@holdfast/cluster-state';
+import { isFailedMigration, MIGRATION_CHECK } from '@holdfast/cluster-state';
 import {
   type GraphAction,
   hasFailed,
+  type InstanceRole,
   OCF,
   OP_STATUS,
   type OperationRecord,
   type ResourceHistory,
   recordedReload,
+  roleAfter,
   stateOfExitCode,
 } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
@@ -14,7 +16,7 @@ import type { AgentFacts } from './agent-metadata-cache.ts';
 import { type OperationDigests, operationDigests } from './operation-digests.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 
-const RELOADS: ReadonlySet<string> = new Set(['reload', 'reload-agent']);
+const RELOAD = 'reload-agent';
 
 /** Identifies one execution of an operation for its history record. */
 export interface ExecutedOperation {
@@ -40,6 +42,7 @@ export class OperationHistory {
   /** The agent's parameter metadata, once it has been read. */
   #facts: AgentFacts | undefined;
   readonly #records = new Map<string, OperationRecord>();
+  #role: InstanceRole = 'unknown';
   /** Records made before the agent's metadata was read. Their digests are completed later. */
   readonly #incomplete = new Map<string, ExecutedOperation>();
   /** Digests of the parameters that the service was started with or, failing that, found running with. */
@@ -52,12 +55,19 @@ export class OperationHistory {
     this.#remembered = remembered;
   }
 
-  record(requested: ExecutedOperation, result: AgentResult, wallSeconds: number): void {
+  /** The role of the instance. It does not depend on which records have since been replaced or removed. */
+  get role(): InstanceRole {
+    return this.#role;
+  }
+
+  record(requested: ExecutedOperation, reported: AgentResult, wallSeconds: number): void {
+    const isReload = requested.operation === RELOAD;
+    const result = isReload ? resultOfReload(reported) : reported;
     const failed =
       hasFailed(result.opStatus, result.rcCode, requested.targetRc) && !isConclusiveProbe(requested, result);
     const { id } = this.resource;
-    const isReload = RELOADS.has(requested.operation);
-    const reloadedAs = failed ? 'monitor' : recordedReload(this.#records.get(`${id}_last_0`));
+    this.#role = roleAfter(this.#role, { ...result, operation: requested.operation });
+    const reloadedAs = failed ? 'monitor' : recordedReload(this.#role);
     const executed = isReload ? { ...requested, operation: reloadedAs } : requested;
     const { operation, intervalMs } = executed;
     const make = (recordId: string) => this.#make(recordId, executed, result, wallSeconds);
@@ -87,7 +97,7 @@ export class OperationHistory {
    */
   recordPending(executed: ExecutedOperation): void {
     const { id } = this.resource;
-    if (executed.intervalMs > 0 || RELOADS.has(executed.operation)) return;
+    if (executed.intervalMs > 0 || executed.operation === RELOAD) return;
     if (executed.operation === 'demote') this.#trackRecovery(executed.operation);
     const pending: AgentResult = {
       runId: 0,
@@ -96,6 +106,7 @@ export class OperationHistory {
       execTimeMs: 0,
       queueTimeMs: 0,
     };
+    this.#role = roleAfter(this.#role, { ...pending, operation: executed.operation });
     const isMigration = executed.operation.startsWith('migrate_');
     if (isMigration) this.forgetCheckedMigration(true);
     const recordId = isMigration ? `${id}_${executed.operation}_0` : `${id}_last_0`;
@@ -190,7 +201,7 @@ export class OperationHistory {
   /** Returns the state to persist for a later incarnation, or undefined if there is none. */
   toPersisted(): PersistedResource | undefined {
     if (this.#remembered) return this.#remembered;
-    if (!this.#started || provesStopped(this.toResourceHistory())) return undefined;
+    if (!this.#started || this.#role === 'stopped') return undefined;
     const { id, provider, type } = this.resource;
     return {
       id,
@@ -239,6 +250,13 @@ function isConclusiveProbe(
   if (operation !== 'monitor' || intervalMs > 0 || opStatus !== OP_STATUS.done) return false;
   const found = stateOfExitCode(rcCode);
   return found !== undefined && found.condition !== 'failed';
+}
+
+/** A failed reload is recorded as a monitor, so its exit code must not read as a finding about the role. */
+function resultOfReload(result: AgentResult): AgentResult {
+  const { opStatus, rcCode, exitReason = `the reload exited with code ${rcCode}` } = result;
+  const isFinding = hasFailed(opStatus, rcCode, OCF.ok) && stateOfExitCode(rcCode) !== undefined;
+  return isFinding ? { ...result, rcCode: OCF.error, exitReason } : result;
 }
 
 function isRunning({ rcCode }: AgentResult): boolean {

@@ -166,7 +166,8 @@ export class ResourceSlot {
       if (rcCode === OCF.notRunning) this.instance = undefined;
       else if (stateOfExitCode(rcCode)?.active)
         this.instance ??= { ...startedInstanceOf(action), found: true };
-    } else if (CONFIGURING.has(operation) && rcCode === OCF.ok) this.instance = startedInstanceOf(action);
+    } else if (CONFIGURING.has(operation) && !hasFailed(opStatus, rcCode, OCF.ok))
+      this.instance = startedInstanceOf(action);
   }
 
   /** Records that the instance has these current parameters, if so. Returns true if that is news. */

@@ -1,4 +1,4 @@
-import { mayBeOneService, provesNotPromoted } from '@holdfast/cluster-state';
+import { mayBeOneService } from '@holdfast/cluster-state';
 import { type GraphAction, OCF } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import { type AgentMetadataCache, isSameAgent } from './agent-metadata-cache.ts';
@@ -127,10 +127,11 @@ export class ResourceSlots {
     );
   }
 
-  /** Returns true unless the history rules out that the local instance is promoted. */
+  /** Returns true unless the local instance is known not to be promoted. A monitor that fails no longer shows that. */
   mayBePromoted(resource: string): boolean {
     const slot = this.#slots.get(resource);
-    return slot === undefined || !provesNotPromoted(slot.history.toResourceHistory());
+    const role = slot?.history.role;
+    return role !== 'stopped' && (role !== 'unpromoted' || slot?.hasFailedMonitor === true);
   }
 
   isBusy(resource: string): boolean {

@@ -20,7 +20,7 @@ export interface StartedInstance {
 export const PRIVATE_CHANGES_LEVEL = 8;
 
 /** Operations that start an instance with the configured parameters, or apply them to it. */
-export const CONFIGURING: ReadonlySet<string> = new Set(['start', 'migrate_from', 'reload', 'reload-agent']);
+export const CONFIGURING: ReadonlySet<string> = new Set(['start', 'migrate_from', 'reload-agent']);
 
 const UNIQUE = 'CRM_meta_globally_unique';
 const INSTANCE = 'CRM_meta_clone';

@@ -201,6 +201,7 @@ export { errorLineIn } from './values/error-line.ts';
 export * from './values/event-stream.ts';
 export * from './values/expand-variables.ts';
 export * from './values/instance-id.ts';
+export * from './values/instance-role.ts';
 export * from './values/ip-address.ts';
 export * from './values/key-identifier.ts';
 export * from './values/masked-values.ts';

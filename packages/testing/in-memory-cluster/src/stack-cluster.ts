@@ -1,3 +1,4 @@
+import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import { CrmCluster, FENCING, NODES } from './crm-cluster.ts';
 import type { InMemoryHost } from './in-memory-host.ts';
@@ -39,8 +40,9 @@ export class StackCluster extends CrmCluster {
     this.runs?.delete(`${host.name} ${run.runId}`);
     const instance = `${host.name} ${run.resource}`;
     const { result } = input;
-    if (result.rcCode === 0 && run.operation === 'promote') this.#promoted.add(instance);
-    if (result.rcCode === 0 && /^(start|demote|stop)$/.test(run.operation)) this.#promoted.delete(instance);
+    const isDone = result.rcCode === OCF.ok || result.rcCode === OCF.degraded;
+    if (isDone && run.operation === 'promote') this.#promoted.add(instance);
+    if (isDone && /^(start|demote|stop)$/.test(run.operation)) this.#promoted.delete(instance);
     const isPromoted = run.operation === 'monitor' && result.rcCode === 0 && this.#promoted.has(instance);
     const change = this.brokenAgents.has(instance) ? BROKEN : isPromoted ? { rcCode: 8 } : {};
     super.feed(host, { ...input, result: { ...result, ...change } });

@@ -4,6 +4,7 @@ import {
   OP_STATUS,
   type OperationRecord,
   type ResourceHistory,
+  roleShownBy,
   stateOfExitCode,
 } from '@holdfast/model';
 
@@ -25,10 +26,7 @@ export function migrationCheckOf(history: ResourceHistory | undefined): Operatio
  * not running. A pending operation proves nothing, and neither does a missing agent.
  */
 export function provesStopped(history: ResourceHistory): boolean {
-  const newest = newestRecord(history);
-  if (newest?.opStatus !== OP_STATUS.done) return false;
-  if (newest.operation === 'stop') return newest.rcCode === OCF.ok;
-  return newest.operation === 'monitor' && newest.rcCode === OCF.notRunning;
+  return roleShownBy(newestRecord(history)) === 'stopped';
 }
 
 /** Returns true if the newest record is a probe that found the agent or one of its dependencies missing. */
@@ -51,17 +49,13 @@ export function isFailedProbe(history: ResourceHistory): boolean {
 
 /** Returns true if the newest record shows the instance as promoted, or is an attempt to promote it. */
 export function isKnownPromoted(history: ResourceHistory): boolean {
-  const newest = newestRecord(history);
-  if (newest?.operation === 'promote') return true;
-  return newest?.opStatus === OP_STATUS.done && stateOfExitCode(newest.rcCode)?.promoted === true;
+  return roleShownBy(newestRecord(history)) === 'promoted';
 }
 
 /** Returns true if the newest record proves that the instance is stopped or unpromoted. */
 export function provesNotPromoted(history: ResourceHistory): boolean {
-  if (provesStopped(history)) return true;
-  const newest = newestRecord(history);
-  if (newest?.opStatus !== OP_STATUS.done || newest.rcCode !== OCF.ok) return false;
-  return newest.operation === 'start' || newest.operation === 'demote' || newest.operation === 'monitor';
+  const role = roleShownBy(newestRecord(history));
+  return role === 'stopped' || role === 'unpromoted';
 }
 
 /** Returns the record that determines the current state: a pending one, or else the newest that was not cancelled. */

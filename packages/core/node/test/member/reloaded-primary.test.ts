@@ -1,5 +1,5 @@
 import { replicatedDatabase, StackCluster } from '@holdfast/in-memory-cluster';
-import type { ClusterInformation } from '@holdfast/model';
+import { type ClusterInformation, OCF } from '@holdfast/model';
 import { computePreview, previewLines } from '@holdfast/what-if';
 import { describe, expect, test } from 'vitest';
 
@@ -9,8 +9,9 @@ const METADATA = `<resource-agent name="db"><parameters>
 </parameters><actions><action name="reload-agent" timeout="20"/></actions></resource-agent>`;
 const MONITORS = 'op monitor interval=1s op monitor interval=900ms role=Promoted';
 
-function runningStack(monitors = MONITORS) {
+function runningStack(monitors = MONITORS, promoteCode?: number) {
   const cluster = new StackCluster('property priority-fencing-delay=0');
+  if (promoteCode !== undefined) cluster.faults.set('n1 promote db', promoteCode);
   const setLevel = (level: number) =>
     cluster.load(`primitive db ocf:test:db params level=${level} ${monitors}`, 4000);
   cluster.metadata = METADATA;
@@ -34,11 +35,12 @@ const roleChanges = (cluster: StackCluster) =>
   cluster.takeOperations().filter((line) => / (start|stop|promote|demote) db$/.test(line));
 
 describe.each([
-  ['that the cluster has promoted', false],
-  ['that a probe has found promoted', true],
-])('a reloaded instance %s', (_, isProbed) => {
+  ['that the cluster has promoted', false, undefined],
+  ['whose promotion was degraded', false, OCF.degraded],
+  ['that a probe has found promoted', true, undefined],
+])('a reloaded instance %s', (_, isProbed, promoteCode) => {
   test('is demoted before another is promoted, even if the move is planned again halfway', () => {
-    const { cluster, setLevel } = runningStack();
+    const { cluster, setLevel } = runningStack(MONITORS, promoteCode);
     if (isProbed) restartDaemon(cluster, 'n1');
     for (const level of [2, 3]) setLevel(level);
     cluster.slow.set('n1 stop address', 1000);
@@ -50,7 +52,7 @@ describe.each([
   });
 
   test('is reloaded only once, although its daemon restarts', () => {
-    const { cluster, setLevel } = runningStack();
+    const { cluster, setLevel } = runningStack(MONITORS, promoteCode);
     if (isProbed) restartDaemon(cluster, 'n1');
     let reloads = 0;
     const { onRun } = cluster;
@@ -62,6 +64,20 @@ describe.each([
     restartDaemon(cluster, 'n1');
     expect([reloads, roleChanges(cluster), cluster.where('address')]).toEqual([1, [], ['n1']]);
   });
+});
+
+test('a reload that exits with "not running" is no evidence of a stop', () => {
+  const { cluster, setLevel } = runningStack();
+  cluster.faults.set('n1 reload-agent db', OCF.notRunning);
+  setLevel(2);
+  expect(roleChanges(cluster).slice(0, 2)).toEqual(['n1 demote db', 'n1 stop db']);
+});
+
+test('an instance gives up its role by a degraded demotion', () => {
+  const { cluster } = runningStack();
+  for (const operation of ['demote', 'monitor']) cluster.faults.set(`n1 ${operation} db`, OCF.degraded);
+  cluster.load('location move dbs role=Promoted 1000: n2', 8000);
+  expect(cluster.primaries('db')).toEqual(['n2']);
 });
 
 test('a reload does not make a demoted instance promoted again', () => {

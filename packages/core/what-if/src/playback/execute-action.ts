@@ -1,4 +1,4 @@
-import { type GraphAction, type OperationRecord, recordedReload } from '@holdfast/model';
+import { type GraphAction, type OperationRecord, recordedReload, roleShownBy } from '@holdfast/model';
 import { actionDigest } from '@holdfast/policy-engine';
 import { countFailure } from '../events/count-failure.ts';
 import type { Modification } from '../events/modification.ts';
@@ -156,7 +156,8 @@ function makeRecord(init: RecordInit): OperationRecord {
   const records = init.editor.history(onNode, name)?.operations ?? [];
   const failed = rcCode !== expected;
   const last = failed ? undefined : records.find(({ id }) => id === `${name}_last_0`);
-  const operation = action.operation === 'reload-agent' ? recordedReload(last) : action.operation;
+  const operation =
+    action.operation === 'reload-agent' ? recordedReload(roleShownBy(last)) : action.operation;
   const callId = Math.max(0, ...records.map((each) => each.callId)) + 1;
   // Transition number -1 makes the record sort after any pending operation.
   const transitionKey = `${callId}:-1:${expected}:${SIMULATION_UUID}`;

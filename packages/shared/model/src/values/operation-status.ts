@@ -1,4 +1,4 @@
-import { OCF, stateOfExitCode, withoutDegradation } from './ocf-code.ts';
+import { withoutDegradation } from './ocf-code.ts';
 
 /** The execution status of an operation: `op-status` in the CIB. */
 export const OP_STATUS = {
@@ -44,19 +44,6 @@ export function operationStatusText(status: number): string | undefined {
 export function hasFailed(status: number, exitCode: number, expected: number): boolean {
   if (status === OP_STATUS.pending || status === OP_STATUS.cancelled) return false;
   return status !== OP_STATUS.done || withoutDegradation(exitCode) !== expected;
-}
-
-/**
- * Returns the operation that a successful reload is recorded as. Its record replaces `last`, which gives the instance
- * its role, so it must give the same role. A recurring monitor shows the role only until it is cancelled.
- */
-export function recordedReload(
-  last: { readonly operation: string; readonly opStatus: number; readonly rcCode: number } | undefined,
-): 'start' | 'promote' {
-  if (last?.opStatus !== OP_STATUS.done) return 'start';
-  const isPromoted =
-    last.operation === 'promote' ? last.rcCode === OCF.ok : stateOfExitCode(last.rcCode)?.promoted;
-  return isPromoted ? 'promote' : 'start';
 }
 
 /** The operations that may activate or promote an instance. They require the node's probes and a grant (rule 6). */
