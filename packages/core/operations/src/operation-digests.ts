@@ -46,7 +46,9 @@ export function operationDigests(
   const all = new Map(parameters);
   const timeout = action.attributes.CRM_meta_timeout;
   if (intervalMs > 0 && timeout !== undefined) all.set('CRM_meta_timeout', timeout);
-  const opDigest = parameterDigest(all);
+  // A live migration applies no parameters: the instance arrives with those that it had on the source.
+  const brought = operation === 'migrate_from' ? action.attributes.CRM_meta_applied_digest : undefined;
+  const opDigest = brought ?? parameterDigest(all);
   if (!facts) return { opDigest };
   const { restartNames, privateNames } = facts;
   const only = (wanted: (name: string) => boolean) =>

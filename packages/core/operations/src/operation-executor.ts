@@ -480,6 +480,8 @@ export class OperationExecutor {
     this.#broken.recorded(slot, result, nowMs);
     const isHarmless = hasReportedFailure(recurring) || (job.operation === 'stop' && this.#neverRan(slot));
     if (failed && !isHarmless) this.#failures.count(slot, job, result, { nowMs, wallMs });
+    // The transition that has brought an instance with outdated parameters contains no reload.
+    if (job.action.attributes.CRM_meta_applied_digest !== undefined) this.changes.unsolicited = true;
     if (job.token && !recurring?.reported) {
       this.intake.reportJobResult(job, failed ? 'failed' : 'done', result.rcCode, result.exitReason ?? null);
     } else {

@@ -238,6 +238,7 @@ function definitionChanged(
       if (intervalMs > 0) reschedule(state, resource, node, record);
       else {
         unfenceForDevice(state, resource, node, 'Device parameters changed (reload)');
+        resource.appliedDigest = record.opDigest;
         scheduleReload(state, resource, node);
       }
       return true;
@@ -283,4 +284,5 @@ function forceRestart(state: ClusterState, resource: ResourceInstance, record: O
   const key = resource.key(task);
   const action = createAction(state, { resource, key, task, optional: false });
   action.reason = 'resource definition change';
+  resource.needsRestart = true;
 }

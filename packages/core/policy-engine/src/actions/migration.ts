@@ -14,6 +14,8 @@ export function canMigrate(
 ): boolean {
   if (!resource.allowMigrate || !resource.managed || resource.failed) return false;
   if (resource.startPending || resource.runningOn.length === 0) return false;
+  // Pacemaker live-migrates an instance that is due for a restart, which then never gets its new parameters.
+  if (resource.needsRestart && !pacemakerCompatible) return false;
   // Pacemaker live-migrates the containers of a bundle, although their agents do not support it.
   return !current.unclean && (pacemakerCompatible || !resource.top(true).isBundle);
 }
@@ -72,6 +74,9 @@ export function createMigrationActions(
     action.meta.set('migrate_source', current.name);
     action.meta.set('migrate_target', target.name);
   }
+  // The move cancels a reload on the source. The target records what has been applied, so it is reloaded there.
+  if (resource.appliedDigest !== undefined && !state.pacemakerCompatible)
+    from.meta.set('applied_digest', resource.appliedDigest);
   if (to !== undefined && !resource.isRemoteConnection) {
     // Recording the pending operation lets a new leader detect the migration in progress.
     to.meta.set('record-pending', 'true');

@@ -158,6 +158,10 @@ export class ResourceInstance {
   /** Set while `scheduleRestart` creates the resource's actions. */
   restarting = false;
   reload = false;
+  /** Whether a parameter has changed that only a restart applies. */
+  needsRestart = false;
+  /** The digest of the parameters that the instance has, if a reload is due. */
+  appliedDigest: string | undefined = undefined;
   sortIndex = 0;
   /** Change clock time at which the flags of an action of this resource or a descendant last changed. */
   changedAt = 0;
