@@ -164,7 +164,7 @@ function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): R
 function killOrphans(deadlineMs: number): void {
   const marks = journal?.findOrphans() ?? [];
   if (marks.length > 0) killMarked([...marks, ...marks.map(prestartMark)]);
-  const stuck = starts?.stuckResources() ?? [];
+  const stuck = starts?.stuck() ?? [];
   if (marks.length + stuck.length === 0 || performance.now() >= deadlineMs) {
     if (marks.length > 0) logWarning(`cannot kill orphaned operations: ${marks.join(', ')}`);
     send({ type: 'ready' });

@@ -5,8 +5,9 @@ import { hasPendingKill, listProcesses, processEntry } from './marked-processes.
 import { sendSignal } from './process-control.ts';
 
 interface Start {
-  readonly resource: string;
-  readonly pid: number;
+  /** Absent if the record is empty, because the file system was full. It then counts for every resource. */
+  readonly resource?: string;
+  readonly pid?: number;
   readonly startedAt: string;
 }
 
@@ -22,10 +23,13 @@ export class UnfinishedStarts {
   constructor(directory: string) {
     this.#directory = directory;
     const list = () => (existsSync(directory) ? readdirSync(directory) : []);
-    for (const mark of tryOrWarn('cannot check for unfinished starts', list) ?? [])
-      tryOrWarn(`cannot read the record of start ${mark}`, () =>
-        this.#inherited.set(mark, JSON.parse(readFileSync(join(directory, mark), 'utf8'))),
+    for (const mark of tryOrWarn('cannot check for unfinished starts', list) ?? []) {
+      const read = (): Start => JSON.parse(readFileSync(join(directory, mark), 'utf8'));
+      this.#inherited.set(
+        mark,
+        tryOrWarn(`cannot read the record of start ${mark}`, read) ?? { startedAt: '0' },
       );
+    }
   }
 
   record(mark: string, resource: string, pid: number): void {
@@ -48,23 +52,23 @@ export class UnfinishedStarts {
   }
 
   /**
-   * Returns the resources of which an earlier spawner's start may still take effect, and forgets the others. A sleeping
+   * Returns the starts of earlier spawners that may still take effect, and forgets the others. A sleeping
    * process shows no mark and may have left its session, so any killed one counts that is not older than the agent.
    */
-  stuckResources(): string[] {
+  stuck(): Start[] {
     if (this.#inherited.size === 0) return [];
     const processes = listProcesses();
     for (const [mark, agent] of this.#inherited) {
       const younger = processes?.filter(({ startedAt }) => Number(startedAt) >= Number(agent.startedAt));
       const own = younger?.find(({ pid, startedAt }) => pid === agent.pid && startedAt === agent.startedAt);
-      if (own?.uninterruptible) sendSignal(-agent.pid, 'SIGKILL');
+      if (own?.uninterruptible) sendSignal(-own.pid, 'SIGKILL');
       if (younger?.every(({ pid }) => !hasPendingKill(pid))) this.remove(mark);
     }
-    return [...this.#inherited.values()].map(({ resource }) => resource);
+    return [...this.#inherited.values()];
   }
 
   isStuck(resource: string): boolean {
-    const isInherited = [...this.#inherited.values()].some((start) => start.resource === resource);
-    return isInherited && this.stuckResources().includes(resource);
+    const concerns = (start: Start) => (start.resource ?? resource) === resource;
+    return [...this.#inherited.values()].some(concerns) && this.stuck().some(concerns);
   }
 }

@@ -1,7 +1,7 @@
 // @module-tag soak
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { OCF } from '@holdfast/model';
@@ -23,9 +23,10 @@ if (!isRoot) console.warn('a start that survives SIGKILL: skipped, it needs root
 
 describe.skipIf(!isRoot)('a start that survives SIGKILL', () => {
   test.each([
-    ['after its timeout', 1000],
-    ['while it runs', 600_000],
-  ])('does not count as stopped if the daemon restarts %s', async (_, timeoutMs) => {
+    ['after its timeout', 1000, false],
+    ['while it runs', 600_000, false],
+    ['and /run had no room for its record', 1000, true],
+  ])('does not count as stopped if the daemon restarts %s', async (_, timeoutMs, isFull) => {
     const directory = mkdtempSync(join(tmpdir(), 'holdfast-unkillable-'));
     const disk = join(directory, 'disk');
     const attributes = { state: join(disk, 'running') };
@@ -49,6 +50,9 @@ describe.skipIf(!isRoot)('a start that survives SIGKILL', () => {
     await expect.poll(() => first.processes(`mkdir ${attributes.state}`).length).toBe(1);
     if (timeoutMs === 1000) expect(await start).toMatchObject({ unknown: true });
     await first.stop();
+    // A full file system still creates the file.
+    const records = `${options.journalDirectory}.starts`;
+    if (isFull) for (const mark of readdirSync(records)) writeFileSync(join(records, mark), '');
 
     await next.start();
     for (const operation of ['monitor', 'stop'])
@@ -56,7 +60,8 @@ describe.skipIf(!isRoot)('a start that survives SIGKILL', () => {
         rcCode: OCF.error,
         exitReason: expect.stringContaining('cannot be killed'),
       });
-    expect((await next.run(AGENT, 'monitor', { attributes, resource: 'other' })).rcCode).toBe(OCF.notRunning);
+    const other = await next.run(AGENT, 'monitor', { attributes, resource: 'other' });
+    expect(other.rcCode).toBe(isFull ? OCF.error : OCF.notRunning);
 
     execFileSync('fsfreeze', ['-u', disk]);
     await expect.poll(async () => (await next.run(AGENT, 'stop', { attributes })).rcCode).toBe(OCF.ok);
