@@ -50,7 +50,13 @@ export {
   type Retirement,
   wasPeer,
 } from './replicated/retirement.ts';
-export { definitionsOf, mayBeOneService, serviceKeys, withAgentOf } from './replicated/service-identity.ts';
+export {
+  definitionsOf,
+  enabledDefinitions,
+  mayBeOneService,
+  serviceKeys,
+  withAgentOf,
+} from './replicated/service-identity.ts';
 export { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from './replicated/shutdown-locks.ts';
 export { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';
 export { MAX_STAGED_TOGETHER_CHARS } from './replicated/staged-changes.ts';

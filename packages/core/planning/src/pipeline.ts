@@ -38,6 +38,7 @@ import { withoutUnsupported } from './engine-input/without-unsupported.ts';
 import { independentPart, ResourceFamilies } from './graph/independent-part.ts';
 import { withoutLocalActions } from './graph/local-actions.ts';
 import { withMigrationsCompleted } from './graph/migration-graph.ts';
+import { withNewStartedLast } from './graph/new-started-last.ts';
 import { withNumberedStops } from './graph/numbered-instances.ts';
 import { withOriginalTimeouts } from './graph/original-timeouts.ts';
 import { withOwnedProbedFirst } from './graph/owned-probed-first.ts';
@@ -63,6 +64,8 @@ export interface GraphSources {
   readonly reports: ReportRegistry;
   /** Returns true for a probe that no action on another node needs to wait for. */
   readonly isNonBlocking: (action: GraphAction) => boolean;
+  /** Returns true for an instance that is known to have had an owner. */
+  readonly hasRun: (instance: string) => boolean;
   /** The input from which the graph was computed. */
   readonly input: ClusterInformation;
   /** The actions in flight, if the graph is to run beside other transitions. */
@@ -121,6 +124,8 @@ const GRAPH_STEPS: readonly Step<ActionGraph, GraphSources>[] = [
   (graph, { isLocal, facts }) => (isLocal ? withoutLocalActions(graph, facts) : graph),
   // Before the independent part is chosen, which would otherwise exclude all that waits for these probes.
   (graph, { isNonBlocking }) => withoutProbeWaits(graph, isNonBlocking),
+  // Before the independent part too, which must exclude these starts while an earlier transition runs the stops.
+  withNewStartedLast,
   (graph, { state, input, underWay, isNonBlocking }) => {
     if (underWay === undefined) return graph;
     const families = new ResourceFamilies(input.configuration);

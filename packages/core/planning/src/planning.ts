@@ -99,6 +99,7 @@ export class Planning {
       facts,
       reports,
       isNonBlocking,
+      hasRun: (instance) => this.#tracked.wasOwned(instance),
       input,
       underWay,
       isLocal: this.#context.availability.isLocal,

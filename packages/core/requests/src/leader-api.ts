@@ -38,6 +38,7 @@ import { siteTicketCommand } from './site-ticket-changes.ts';
 import { stagedCommand } from './staged-requests.ts';
 import { TimingRequests } from './timing-requests.ts';
 import { unchosenModeError } from './unchosen-mode-error.ts';
+import { unknownSuccessorError } from './unknown-successor-error.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
 import { VoteRequests } from './vote-requests.ts';
@@ -207,6 +208,7 @@ export class LeaderApi {
       guaranteeError(this.#context, request) ??
       sharedDataError(this.#context, request) ??
       unchosenModeError(this.#context, request) ??
+      unknownSuccessorError(this.#context, request) ??
       protectedDeletionError(
         this.#context,
         request,

@@ -40,6 +40,11 @@ export class TrackedInstances {
     for (const [instance, seen] of this.#lastSeen) if (seen < oldest) this.#lastSeen.delete(instance);
   }
 
+  /** Returns true if the instance has an owner, or this leader has seen one. */
+  wasOwned(instance: string): boolean {
+    return this.#lastSeen.has(instance) || this.#context.replica.state.holders.has(instance);
+  }
+
   /** Returns true if another node owned the instance during this node's incarnation, and this node does not. */
   wasOwnedElsewhere(member: string, instance: string): boolean {
     const { members, holders } = this.#context.replica.state;

@@ -148,6 +148,13 @@ export const CATALOGUE = {
     action: 'if that is intended, confirm it with --yes (crm and pcs: --force; API: "allowDeletion")',
     exitCode: EXIT.unsafe,
   },
+  CONFIG_NEEDS_NODE: {
+    what: 'cannot enable {id} while {node} is absent and may still run the deleted resource {deleted}',
+    why: 'the two may be one service, which would then run twice, so nothing was applied',
+    action:
+      'start the daemon on {node}, fence it (holdfast node fence {node}), or keep {deleted} in the configuration until then',
+    exitCode: EXIT.unsafe,
+  },
   TICKET_FAILED: {
     what: '{problem}',
     why: 'the ticket command failed, or left a ticket that constraints use unreleased',
