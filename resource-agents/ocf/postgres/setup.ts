@@ -35,7 +35,7 @@ const CONFIGURATION_FILES = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf'];
 
 type Step = (context: Context, argument: (name: string) => string) => Promise<unknown>;
 
-/** Each step can be repeated, and only `prepare` and those for logins change anything. */
+/** Each step can be repeated. One that changes anything must not be in `READING_SETUP_STEPS` of @holdfast/ports. */
 const STEPS: Readonly<Record<string, Step>> = {
   survey,
   prepare: (context, argument) => prepare(context, argument('source'), argument('adopts') === 'true'),

@@ -5,15 +5,16 @@ import { fileURLToPath } from 'node:url';
 import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TestExecutor } from '../../../packages/adapters/executor/test/agents/test-executor.ts';
-import type { Cluster } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
+import type { Cluster, ResourceAction } from '../../../packages/compat/pacemaker-tools/src/cluster.ts';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { ConfigurationDraft, readStatements } from '../../../packages/shared/formats/src/index.ts';
+import type { ActionOutcome, AgentRun } from '../../../packages/shared/ports/src/index.ts';
 import { readRecording, splitCommand } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 const CONFIGURATION = `
   property stonith-enabled=false
-  primitive off ocf:pacemaker:Dummy meta target-role=Stopped
+  primitive off ocf:pacemaker:Dummy meta target-role=Stopped is-managed=false
   primitive on ocf:pacemaker:Dummy
   primitive set ocf:pacemaker:Dummy params state=/tmp/pcs/st/a meta target-role=Stopped
   primitive ip ocf:heartbeat:IPaddr2 meta target-role=Stopped
@@ -64,11 +65,22 @@ beforeAll(async () => {
   world.configure('n1', draft.configuration());
   if (!world.run(10_000, () => world.where('on').length + world.where('db').length === 3))
     throw new Error('the resources do not run');
-  cluster = {
-    ...viewOf(world, 'n1'),
-    runAgent: ({ class: standard, provider, type, operation, ...more }) =>
-      host.run([standard, provider, type].filter(Boolean).join(':'), operation, more),
+  const view = viewOf(world, 'n1');
+  const run = ({ class: standard, provider, type, operation, ...more }: Omit<AgentRun, 'runId'>) =>
+    host.run([standard, provider, type].filter(Boolean).join(':'), operation, more);
+  // The node core decides what runs. Its own agents print nothing, so the stub agents repeat the run.
+  const changeResource = async (action: ResourceAction): Promise<ActionOutcome> => {
+    const issued: AgentRun[] = [];
+    world.onRun = (_, each) => each.isWatched && issued.push(each);
+    const id = world.request('n1', { kind: 'resourceAction', ...action });
+    world.run(1000);
+    const response = world.answers.get(id);
+    if (!response?.ok) throw new Error(`${action.action} has no outcome`);
+    if (!issued[0]) return response.value as ActionOutcome;
+    const { runId: _, ...first } = issued[0];
+    return run(first);
   };
+  cluster = { ...view, runAgent: run, changeResource };
 });
 
 afterAll(async () => {
@@ -118,4 +130,15 @@ test('refuses --force-start without quorum, because the state of other nodes is 
   const refused = await runProgram({ program: 'crm_resource', args, environment: {} }, inquorate);
   expect(refused).toMatchObject({ code: 107 });
   expect(refused.stderr).toContain('without quorum');
+});
+
+test('words the refusal of the node core as Pacemaker words an unsafe start', async () => {
+  const changeResource = async () => ({ refusal: 'ownedElsewhere' }) as const;
+  const args = ['--force-start', '-r', 'set'];
+  const refused = await runProgram(
+    { program: 'crm_resource', args, environment: {} },
+    { ...cluster, changeResource },
+  );
+  expect(refused).toMatchObject({ code: 107 });
+  expect(refused.stderr).toContain('It is not safe to start set here: it may be active on another node');
 });

@@ -1,5 +1,5 @@
 import { type ClusterInformation, type RevisionedConfiguration, resolveNodeName } from '@holdfast/model';
-import type { AgentResult, AgentRun, FenceResult } from '@holdfast/ports';
+import type { ActionOutcome, ActionRefusal, AgentResult, FenceResult, ReadOnlyRun } from '@holdfast/ports';
 import type {
   ApiError,
   ApiRequest,
@@ -46,6 +46,18 @@ export type CommandRequest = Extract<
   }
 >;
 
+export type ResourceAction = Omit<Extract<ApiRequest, { kind: 'resourceAction' }>, 'kind'>;
+
+/** Describes why a node has refused an action on a resource. */
+export const ACTION_REFUSALS: Readonly<Record<ActionRefusal, string>> = {
+  noLease: 'the node has no quorum, or has not finished its probes',
+  notRunning: 'it is not running there',
+  busy: 'the cluster is starting, stopping or moving it',
+  notGranted: 'the cluster has not assigned it to the node',
+  ownedElsewhere: 'it may be active on another node',
+  inUse: 'the cluster manages a resource of this name',
+};
+
 /** One node's view of the cluster, against which the tools run. */
 export interface Cluster {
   readonly self: string;
@@ -71,8 +83,10 @@ export interface Cluster {
   reach?(): Promise<readonly MemberReach[]>;
   /** Sends a request to another node's daemon and returns whether it responded. Available only inside the daemon. */
   ping?(node: string, timeoutMs: number): Promise<boolean>;
-  /** Runs a resource agent on the local node. Available only inside the daemon. */
-  runAgent?(run: Omit<AgentRun, 'runId'>): Promise<AgentResult>;
+  /** Runs an agent action that changes nothing on the local node. Available only inside the daemon. */
+  readonly runAgent?: (run: ReadOnlyRun) => Promise<AgentResult>;
+  /** Has the node core run any other action. Available only inside the daemon. */
+  readonly changeResource?: (action: ResourceAction) => Promise<ActionOutcome>;
   /** Runs a read-only fence agent action on the local node. Available only inside the daemon. */
   queryFenceAgent?(query: FenceQuery): Promise<FenceResult>;
   request(request: CommandRequest): Promise<ApiResponse>;

@@ -1,7 +1,14 @@
 /** @holdfast/pacemaker-tools: see README.md. */
 
 export { emptyCib } from './cib/cibadmin.ts';
-export { type Cluster, type ClusterNode, type CommandRequest, lastChangeIn, nodeNumber } from './cluster.ts';
+export {
+  ACTION_REFUSALS,
+  type Cluster,
+  type ClusterNode,
+  type CommandRequest,
+  lastChangeIn,
+  nodeNumber,
+} from './cluster.ts';
 export {
   type CommandCall,
   CommandFailure,

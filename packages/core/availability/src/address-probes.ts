@@ -91,7 +91,7 @@ export class AddressProbes {
   }
 }
 
-function runOf(operation: string, resource: string, attributes: Address) {
+function runOf(operation: 'probe-address' | 'announce', resource: string, attributes: Address) {
   const agent = { class: 'ocf', provider: 'holdfast', type: 'addresses' in attributes ? 'addresses' : 'vip' };
   return { ...agent, resource, operation, intervalMs: 0, timeoutMs: TIMEOUT_MS, attributes };
 }

@@ -37,6 +37,7 @@ export class StepInvariants {
     if (replica.facts.prefersAvailability(resource)) return;
     // An address that is put back has never stopped, so it needs no new grant.
     const { job, restores } = member.operations.slots.get(resource)?.running ?? {};
+    if (job?.request?.isForced) return;
     const isInPlace = job?.onRestartStep !== undefined || (restores && member.restartsInPlace(resource));
     const refusal = isInPlace
       ? member.restartRefused(resource)

@@ -48,7 +48,7 @@ export class AgentMetadataCache {
       ...(agent.provider ? { provider: agent.provider } : {}),
       type: agent.type,
       resource: agent.type,
-      operation: 'meta-data',
+      operation: 'meta-data' as const,
       intervalMs: 0,
       timeoutMs: METADATA_TIMEOUT_MS,
       attributes: {},

@@ -94,7 +94,7 @@ export class BrokenAgentRecovery {
       CRM_meta_interval: '0',
       CRM_meta_timeout: String(PROBE_TIMEOUT_MS),
     };
-    const probe = { operation: 'monitor', intervalMs: 0, timeoutMs: PROBE_TIMEOUT_MS, attributes };
+    const probe = { operation: 'monitor', intervalMs: 0, timeoutMs: PROBE_TIMEOUT_MS, attributes } as const;
     const run = { class: standard, ...(provider ? { provider } : {}), type, resource, ...probe };
     this.#runner.start(run, (result, nowMs) => {
       this.#probing.delete(agent);

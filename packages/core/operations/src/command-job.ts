@@ -1,6 +1,7 @@
 import { transitionKey } from '@holdfast/cluster-state';
 import { type GraphAction, OCF } from '@holdfast/model';
-import type { Job, ResourceSlot } from './resource-slot.ts';
+import type { ActionOutcome } from '@holdfast/ports';
+import type { ActionRequest, Job, ResourceSlot } from './resource-slot.ts';
 import { attributesFor } from './started-instance.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;
@@ -35,6 +36,23 @@ export function restartStepJob(
   };
   const { timeoutMs } = makeJob({ action, token: null });
   return { ...localJob({ ...action, attributes }, timeoutMs, OCF.ok), onRestartStep };
+}
+
+/** Creates the job for an action that an operator has requested. */
+export function requestedJob(request: ActionRequest, respond: (outcome: ActionOutcome) => void): Job {
+  const { resource, timeoutMs, arguments: own = {}, isForced = false } = request;
+  const operation = request.action === 'prepare' ? 'setup' : request.action;
+  const action: GraphAction = {
+    id: 0,
+    kind: 'resource',
+    operation,
+    operationKey: `${resource.id}_${operation}_0`,
+    resource,
+    attributes: { ...request.attributes, ...own, CRM_meta_timeout: String(timeoutMs) },
+    ownParameters: Object.keys(own),
+    downed: [],
+  };
+  return { ...localJob(action, timeoutMs, OCF.ok), request: { action: request.action, isForced, respond } };
 }
 
 /** Creates the job for a command, parsing its numeric attributes and filling in defaults. */

@@ -3,6 +3,7 @@
 export { currentMeta, withAgentMeta } from './agent-meta.ts';
 export type { ArmedWatchdogRecord } from './armed-watchdog-record.ts';
 export { declaredFailureIn, declarer } from './declared-failure.ts';
+export { isUnrecorded } from './job-result.ts';
 export type { MemberFacts } from './member-facts.ts';
 export { MIGRATION_CHECK_LEVEL } from './migration-check.ts';
 export { operationDigests } from './operation-digests.ts';

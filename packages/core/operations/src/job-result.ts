@@ -3,6 +3,7 @@ import {
   OCF,
   OP_STATUS,
   PROMOTION_DEFERRED_EXIT_CODE,
+  STARTING,
   stateOfExitCode,
 } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
@@ -20,6 +21,17 @@ export function withTargetGone(result: AgentResult): AgentResult {
   if (result.opStatus !== OP_STATUS.cancelled) return result;
   const exitReason = 'the migration target is no longer available';
   return { ...result, opStatus: OP_STATUS.error, rcCode: OCF.unknown, exitReason };
+}
+
+/** Operations after which another node may be given the instance or its role. */
+export const GIVING_UP: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
+
+/** Operations that change a resource's state and therefore cancel its recurring operations. */
+export const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
+
+/** Returns true for a requested action that leaves the role and the parameters as they are, and so has no record. */
+export function isUnrecorded({ request, operation }: Job): boolean {
+  return request !== undefined && !CHANGING.has(operation);
 }
 
 /** Returns true for a one-time monitor. */

@@ -9,6 +9,10 @@ export interface MemberFacts {
   startsRefused(nowMs: number): string | null;
   /** Returns why this start no longer has a grant in the log, or null (S2). */
   notGranted(action: GraphAction): string | null;
+  /** Returns true if the log shows other owners that forbid this start or promotion (S2). */
+  hasRivals(action: GraphAction): boolean;
+  /** Whether this node has no lease, and the others can take over only after it has been fenced (rule 15). */
+  readonly keepsInstances: boolean;
   /** Returns true if the log shows a grant of this resource to any incarnation on this boot of the host. */
   mayHold(resource: string): boolean;
   /** Returns the timeout of a stop on this node's own initiative, or undefined if maintenance forbids one (rule 21). */

@@ -22,7 +22,7 @@ export function needsCheck({ job, failure }: Running, { opStatus, rcCode, unknow
   return job.operation.startsWith('migrate_') && hasFailed(opStatus, rcCode, OCF.ok);
 }
 
-/** Returns the probe that follows a migration step, attributed to the same transition. */
+/** Returns the probe that follows a migration step or an action by hand, attributed to the same transition. */
 export function checkJob({ job, attributes }: Running): Job {
   const targetRc = OCF.notRunning;
   const own = Object.entries(attributes).filter(([name]) => !/^CRM_meta_(migrate_|name$)/.test(name));

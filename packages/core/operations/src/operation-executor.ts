@@ -1,20 +1,25 @@
 import { type GraphAction, hasFailed, OCF, OP_STATUS, ownershipSubject, STARTING } from '@holdfast/model';
-import { type AgentResult, assert, type FenceResult } from '@holdfast/ports';
+import { type ActionOutcome, type AgentResult, assert, type FenceResult } from '@holdfast/ports';
+import { whyRefused } from './action-permission.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
+import { AwaitedGrants } from './awaited-grants.ts';
 import { BrokenAgentRecovery, withBrokenAgent } from './broken-agent-recovery.ts';
 import { ChangeLog } from './change-log.ts';
 import { CommandIntake } from './command-intake.ts';
-import { localJob, localStopJob, makeJob, restartStepJob } from './command-job.ts';
+import { localJob, localStopJob, makeJob, requestedJob, restartStepJob } from './command-job.ts';
 import { declaredFailure, INTERRUPTED } from './declared-failure.ts';
 import { agentResultOf, runDevice } from './device-operations.ts';
 import { FailureCounter } from './failure-counter.ts';
 import { FollowUpRuns } from './follow-up-runs.ts';
 import {
   awaitsFirstResult,
+  CHANGING,
   failIfStartStuck,
+  GIVING_UP,
   hasResultChanged,
   isDeferredPromotion,
   isProbe,
+  isUnrecorded,
   reportsStopped,
   withoutInstance,
   withoutRelease,
@@ -28,17 +33,11 @@ import { needsMetadata } from './operation-digests.ts';
 import { logNotification, logOperation } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { probeOf } from './persisted-resource.ts';
-import { hasReportedFailure, type Job, type ResourceSlot } from './resource-slot.ts';
+import { type ActionRequest, hasReportedFailure, type Job, ResourceSlot } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
 import type { AgentOutbox, Runner } from './runner.ts';
 import { startedInstanceOf, timeoutFor } from './started-instance.ts';
 import { TransientAttributes } from './transient-attributes.ts';
-
-/** Operations that change a resource's state and therefore cancel its recurring operations. */
-const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
-
-/** Operations after which another node may be given the instance or its role. */
-const GIVING_UP: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 
 /** Why this node cancels a run: it lost authority, a migration target is gone, or a newer command superseded it. */
 type CancelReason = 'authority' | 'target' | 'newer';
@@ -51,6 +50,7 @@ export class OperationExecutor {
   readonly slots: ResourceSlots;
   readonly #recurring: MonitorScheduler;
   readonly #followUps: FollowUpRuns;
+  readonly #grants: AwaitedGrants;
   readonly #agents: AgentMetadataCache;
   readonly #broken: BrokenAgentRecovery;
   readonly #failures: FailureCounter;
@@ -87,6 +87,7 @@ export class OperationExecutor {
     this.#recurring = new MonitorScheduler({ facts, slots, intake, changes, outbox, endRun });
     this.#broken = new BrokenAgentRecovery(slots, outbox, runner, (nowMs) => this.#recurring.schedule(nowMs));
     this.#followUps = new FollowUpRuns(facts, outbox, runner);
+    this.#grants = new AwaitedGrants(facts);
     this.#outbox = outbox;
     this.#runner = runner;
   }
@@ -94,6 +95,10 @@ export class OperationExecutor {
   advance(nowMs: number, wallMs: number): void {
     for (const command of this.intake.takeReady(nowMs)) this.admit(command, nowMs, wallMs);
     for (const { slot, job } of this.#recurring.takeDue(nowMs)) this.#start(slot, job, wallMs);
+    for (const [slot, refusal] of this.#grants.takeDecided(nowMs)) {
+      if (refusal) this.#endRequested(slot, { refusal }, nowMs, wallMs);
+      else this.#runAgent(slot);
+    }
     this.#broken.advance(nowMs);
     this.#failures.review();
     for (let ended = this.#instant.shift(); ended; ended = this.#instant.shift())
@@ -105,6 +110,7 @@ export class OperationExecutor {
       this.#recurring.nextDeadlineMs(),
       this.intake.nextDeadlineMs(),
       this.#broken.nextDeadlineMs(),
+      this.#grants.nextDeadlineMs(),
     );
   }
 
@@ -114,6 +120,10 @@ export class OperationExecutor {
     const running = slot?.running;
     this.#runs.delete(result.runId);
     if (!slot || running?.runId !== result.runId) return;
+    if (running.job.request) {
+      this.#endRequested(slot, result, nowMs, wallMs);
+      return;
+    }
     const own = this.#cancelling.get(result.runId) === 'target' ? withTargetGone(result) : result;
     const ended = { slot, running, result, isCancelled: this.#cancelling.has(result.runId) };
     const nextRunId = this.#followUps.begin({ ...ended, result: own }, nowMs);
@@ -165,7 +175,7 @@ export class OperationExecutor {
   refuseStarts(reason: string): void {
     this.intake.refuseStarts(reason);
     for (const slot of this.slots.all()) {
-      for (const job of slot.queue.filter(({ operation }) => STARTING.has(operation))) {
+      for (const job of slot.queue.filter(({ operation, request }) => STARTING.has(operation) && !request)) {
         slot.queue.splice(slot.queue.indexOf(job), 1);
         this.intake.reportJobResult(job, 'refused', OCF.unknown, reason);
       }
@@ -181,7 +191,11 @@ export class OperationExecutor {
       const operation = slot.running?.job.operation ?? '';
       const isOrderedStart = STARTING.has(operation) && slot.running?.job.token !== null;
       const isOwnStart = operation === 'start' && slot.running?.job.onRestartStep !== undefined;
-      if (isOrderedStart || ((operation === 'monitor' || isOwnStart) && toStop.includes(slot.id)))
+      const isRequested = slot.running?.job.request !== undefined && operation !== 'stop';
+      if (
+        isOrderedStart ||
+        ((operation === 'monitor' || isOwnStart || isRequested) && toStop.includes(slot.id))
+      )
         this.#cancel(slot, 'authority');
     }
   }
@@ -286,13 +300,75 @@ export class OperationExecutor {
     }
   }
 
+  /** Runs an action for an operator, in the queue of its resource. */
+  request(
+    request: ActionRequest,
+    respond: (outcome: ActionOutcome) => void,
+    nowMs: number,
+    wallMs: number,
+  ): void {
+    const job = requestedJob(request, respond);
+    const { resource } = request;
+    const known = this.slots.get(resource.id) ?? this.slots.get(ownershipSubject(resource.id).resource);
+    const refusal = whyRefused(this.#facts, known, job, nowMs);
+    if (refusal) {
+      respond({ refusal });
+      return;
+    }
+    // A resource that does not exist yet must get no history, or it would not be probed.
+    const slot =
+      request.action === 'prepare'
+        ? new ResourceSlot({ ...job.action, resource })
+        : (known ?? this.slots.open(job.action, resource));
+    const { id } = slot;
+    const named = { ...job, action: { ...job.action, resource: { ...resource, id } } };
+    if (slot.running) slot.queue.push(named);
+    else this.#beginRequested(slot, named, nowMs, wallMs);
+  }
+
+  #beginRequested(slot: ResourceSlot, job: Job, nowMs: number, wallMs: number): void {
+    if (!isUnrecorded(job)) this.#makeWay(slot, job);
+    this.#occupy(slot, job, wallMs);
+    if (STARTING.has(job.operation) && !job.request?.isForced) this.#grants.add(slot, job, nowMs);
+    else this.#runAgent(slot);
+  }
+
+  /**
+   * Ends a requested action. Its result goes to the operator and the cluster's history, and is no failure of the
+   * resource. If it was meant to change the role, a probe finds out what it has done, and replaces its pending record.
+   */
+  #endRequested(slot: ResourceSlot, outcome: ActionOutcome, nowMs: number, wallMs: number): void {
+    const running = slot.running!;
+    const { job, runId } = running;
+    slot.running = null;
+    this.#runs.delete(runId);
+    this.#cancelling.delete(runId);
+    if (!('refusal' in outcome)) {
+      if (outcome.unknown && !GIVING_UP.has(job.operation)) slot.hasStuckStart = true;
+      logOperation(this.#outbox, { resource: slot.id, node: this.#facts.name, job, result: outcome });
+    }
+    job.request?.respond(outcome);
+    if (!isUnrecorded(job)) slot.queue.unshift(check.checkJob(running));
+    this.#startNext(slot, nowMs, wallMs);
+    this.#recurring.reschedule(slot, nowMs);
+  }
+
   #enqueue(slot: ResourceSlot, job: Job, wallMs: number): void {
-    slot.isRestarting = false;
-    if (GIVING_UP.has(job.operation)) slot.isGivenUp = true;
-    if (job.intervalMs > 0) this.#recurring.register(slot, job);
-    else if (CHANGING.has(job.operation)) this.#recurring.cancelAll(slot);
+    this.#makeWay(slot, job);
     if (slot.running) slot.queue.push(job);
     else this.#start(slot, job, wallMs);
+  }
+
+  /** Ends what a job supersedes. */
+  #makeWay(slot: ResourceSlot, job: Job): void {
+    slot.isRestarting = false;
+    if (GIVING_UP.has(job.operation)) {
+      slot.isGivenUp = true;
+      // A recovery does not wait for a reload.
+      if (slot.running && isUnrecorded(slot.running.job)) this.#cancel(slot, 'newer');
+    }
+    if (job.intervalMs > 0) this.#recurring.register(slot, job);
+    else if (CHANGING.has(job.operation)) this.#recurring.cancelAll(slot);
   }
 
   #startNext(slot: ResourceSlot, nowMs: number, wallMs: number): void {
@@ -304,7 +380,13 @@ export class OperationExecutor {
         this.intake.reportJobResult(job, 'failed', OCF.unknown, 'cancelled');
         continue;
       }
-      const { token, action } = job;
+      const { token, action, request } = job;
+      if (request) {
+        const refusal = whyRefused(this.#facts, slot, job, nowMs);
+        if (refusal) request.respond({ refusal });
+        else this.#beginRequested(slot, job, nowMs, wallMs);
+        continue;
+      }
       if (!token && STARTING.has(job.operation) && !this.#facts.prefersAvailability(slot.id)) continue;
       const refusal = token ? this.intake.refusalAfterWait({ token, action }, nowMs) : null;
       if (refusal === null) this.#start(slot, job, wallMs);
@@ -316,6 +398,18 @@ export class OperationExecutor {
   }
 
   #start(slot: ResourceSlot, job: Job, wallMs: number): void {
+    const runId = this.#occupy(slot, job, wallMs);
+    const standIn = standInResult(slot, job, runId);
+    if (standIn || slot.history.resource.class === 'stonith') {
+      const instant = standIn ?? runDevice(slot, job, runId, this.#outbox);
+      if (instant) this.#instant.push(instant);
+    } else if (job.operation === 'stop' && slot.untouched)
+      this.#instant.push({ runId, rcCode: OCF.ok, opStatus: OP_STATUS.done, execTimeMs: 0, queueTimeMs: 0 });
+    else this.#runAgent(slot);
+  }
+
+  /** Makes a job the running one of its slot, and returns the id of its run. */
+  #occupy(slot: ResourceSlot, job: Job, wallMs: number): number {
     const runId = this.#runner.next();
     const beganAt = Math.floor(wallMs / 1000);
     const { resource } = slot.history;
@@ -344,20 +438,15 @@ export class OperationExecutor {
       slot.interruption = undefined;
     }
     // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.
-    if (job.intervalMs === 0 && job.operation !== 'notify' && !job.onRestartStep) {
+    if (job.intervalMs === 0 && job.operation !== 'notify' && !job.onRestartStep && !isUnrecorded(job)) {
       slot.history.recordPending(this.#executed(slot, slot.running, OP_STATUS.pending));
       this.changes.changed(slot.id);
     }
-    const standIn = standInResult(slot, job, runId);
-    if (standIn || resource.class === 'stonith') {
-      const instant = standIn ?? runDevice(slot, job, runId, this.#outbox);
-      if (instant) this.#instant.push(instant);
-      return;
-    }
-    if (job.operation === 'stop' && slot.untouched) {
-      this.#instant.push({ runId, rcCode: OCF.ok, opStatus: OP_STATUS.done, execTimeMs: 0, queueTimeMs: 0 });
-      return;
-    }
+    return runId;
+  }
+
+  #runAgent({ running, history: { resource }, instance }: ResourceSlot): void {
+    const { runId, job, attributes } = running!;
     this.#outbox.emit({
       kind: 'runAgent',
       run: {
@@ -368,8 +457,9 @@ export class OperationExecutor {
         resource: resource.id,
         operation: job.operation,
         intervalMs: job.intervalMs,
-        timeoutMs: timeoutFor(job.operation, job.timeoutMs, slot.instance),
+        timeoutMs: job.request ? job.timeoutMs : timeoutFor(job.operation, job.timeoutMs, instance),
         attributes,
+        ...(job.request && { isWatched: true }),
       },
     });
     if (needsMetadata(job.operation)) this.#agents.request(resource);

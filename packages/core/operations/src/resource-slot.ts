@@ -7,8 +7,8 @@ import {
   stateOfExitCode,
 } from '@holdfast/model';
 import { parameterDigest } from '@holdfast/policy-engine';
-import type { AgentResult } from '@holdfast/ports';
-import type { FencingToken } from '@holdfast/protocol';
+import type { ActionOutcome, AgentResult } from '@holdfast/ports';
+import type { ApiRequest, FencingToken } from '@holdfast/protocol';
 import { isSameAgent } from './agent-metadata-cache.ts';
 import { OperationHistory } from './operation-history.ts';
 import type { PersistedResource } from './persisted-resource.ts';
@@ -19,10 +19,13 @@ import {
   isNamedBy,
   type StartedInstance,
   startedInstanceOf,
+  withStartedParameters,
 } from './started-instance.ts';
 
 /** Operations that create an instance here. It may be running with their parameters from the moment they start. */
 const CREATES_INSTANCE: ReadonlySet<string> = new Set(['start', 'migrate_from']);
+
+export type ActionRequest = Extract<ApiRequest, { kind: 'resourceAction' }>;
 
 /** A queued or running execution of an operation. */
 export interface Job {
@@ -37,6 +40,10 @@ export interface Job {
   readonly transitionKey: string;
   /** Set for a step of a restart in place (rule 15). It is called with whether the step has succeeded. */
   readonly onRestartStep?: (isDone: boolean) => void;
+  /** Set for an action that an operator has requested. `respond` is called exactly once. */
+  readonly request?: Pick<ActionRequest, 'action' | 'isForced'> & {
+    readonly respond: (outcome: ActionOutcome) => void;
+  };
 }
 
 export interface Recurring {
@@ -134,9 +141,11 @@ export class ResourceSlot {
   }
 
   /** Returns the agent's attributes for a starting job. For a start, also records the instance that it may create. */
-  attributesFor({ action }: Job): GraphAction['attributes'] {
+  attributesFor({ action, request }: Job): GraphAction['attributes'] {
     // A fence device has no process, so it always uses the configured parameters.
     if (this.history.resource.class === 'stonith') return action.attributes;
+    // A start by hand does not give new parameters to an instance that exists.
+    if (request && this.instance) return withStartedParameters(action, this.instance);
     if (CREATES_INSTANCE.has(action.operation)) {
       this.instance = startedInstanceOf(action);
       this.untouched = false;

@@ -12,6 +12,11 @@ export interface AgentOutbox {
   readonly log: Log;
 }
 
+/** A run that needs no place in the queue of a resource, because it neither starts nor stops anything. */
+type UnqueuedRun = Omit<AgentRun, 'runId' | 'operation'> & {
+  readonly operation: 'meta-data' | 'monitor' | 'probe-address' | 'announce';
+};
+
 type Done = (result: AgentResult, nowMs: number) => void;
 
 /** Numbers the runs of one incarnation, and gives each agent's result to whoever awaits it. */
@@ -30,7 +35,7 @@ export class Runner {
     return this.#last;
   }
 
-  start(run: Omit<AgentRun, 'runId'>, done?: Done): void {
+  start(run: UnqueuedRun, done?: Done): void {
     const runId = this.next();
     if (done) this.#awaited.set(runId, done);
     this.#outbox.emit({ kind: 'runAgent', run: { runId, ...run } });

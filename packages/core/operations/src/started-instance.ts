@@ -50,16 +50,23 @@ export function startedInstanceOf({
   };
 }
 
-/**
- * Returns the agent's attributes: the parameters that the instance was started with, regardless of later configuration
- * changes, plus the action's operation-specific attributes.
- */
+/** Returns the agent's attributes for an action. Only an action that applies parameters gets the configured ones. */
 export function attributesFor(
   action: GraphAction,
   instance: StartedInstance | undefined,
 ): GraphAction['attributes'] {
-  const { attributes, operation, ownParameters = [] } = action;
-  if (instance === undefined || CONFIGURING.has(operation)) return attributes;
+  const isConfigured = instance === undefined || CONFIGURING.has(action.operation);
+  return isConfigured ? action.attributes : withStartedParameters(action, instance);
+}
+
+/**
+ * Returns the parameters that the instance was started with, regardless of later configuration changes, plus the
+ * action's operation-specific attributes.
+ */
+export function withStartedParameters(
+  { attributes, operation, ownParameters = [] }: GraphAction,
+  instance: StartedInstance,
+): GraphAction['attributes'] {
   const own = Object.entries(attributes).filter(
     // Older leaders do not send `ownParameters`. In practice an operation's own parameters start with `OCF_`.
     ([name]) => !isParameter(name) || ownParameters.includes(name) || name.startsWith('OCF_'),

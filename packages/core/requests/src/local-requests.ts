@@ -1,6 +1,7 @@
 import { orInternalError, refusal } from '@holdfast/cluster-state';
 import type { ClientRequests, LocalRequestParts, NodeContext } from '@holdfast/node';
 import { declarer, timedMaintenanceProblem } from '@holdfast/node';
+import type { ActionOutcome } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { claimProblem } from './claim-requests.ts';
 import { DlmViews, dlmProblem } from './dlm-requests.ts';
@@ -27,6 +28,7 @@ export class LocalRequests implements ClientRequests {
     const response = this.#handleLocally(request);
     if (response) this.#context.outbox.emit({ kind: 'answer', requestId, response });
     else if (request.kind === 'dlmView') this.#dlmViews.accept(requestId, request.after);
+    else if (request.kind === 'resourceAction') this.#runAction(requestId, request);
     else this.#forwarder.accept(requestId, request);
     if (request.kind === 'leave') this.#parts.shutdown.begin(request.timeoutMs);
   }
@@ -83,6 +85,13 @@ export class LocalRequests implements ClientRequests {
       default:
         return undefined;
     }
+  }
+
+  #runAction(requestId: number, request: Extract<ApiRequest, { kind: 'resourceAction' }>): void {
+    const { outbox, nowMs, wallMs } = this.#context;
+    const respond = (value: ActionOutcome) =>
+      outbox.emit({ kind: 'answer', requestId, response: { ok: true, value } });
+    this.#parts.member.operations.request(request, respond, nowMs, wallMs);
   }
 
   #hasRemoteLeader(): boolean {

@@ -1,5 +1,5 @@
 import { resourceIdOf } from '@holdfast/model';
-import type { AgentResult, AgentRun, AgentRunner } from '@holdfast/ports';
+import type { AgentResult, AgentRun, AgentRunner, ReadOnlyRun } from '@holdfast/ports';
 
 /** First run id for drills and operator requests, far above the ids that the node assigns. */
 const FIRST_ID = 2 ** 40;
@@ -12,7 +12,7 @@ interface PendingRun {
 
 /**
  * An agent runner that remembers the last recurring monitor of each locally active resource, with the parameters the
- * instance was started with, and can repeat it. Also runs other actions out of band, without reporting their results to
+ * instance was started with, and can repeat it. Also runs the actions that change nothing, without reporting their results to
  * the node.
  */
 export class OutOfBandRunner implements AgentRunner {
@@ -60,13 +60,17 @@ export class OutOfBandRunner implements AgentRunner {
   async isHealthy(resource: string, promoted = false): Promise<boolean> {
     const known = this.#monitors.get(resource);
     if (!known) return false;
-    const { opStatus, rcCode } = await this.runOutOfBand(known);
+    const { opStatus, rcCode } = await this.#run(known);
     // Exit code 8 is OCF_RUNNING_PROMOTED.
     return opStatus === 0 && (rcCode === 8 || (rcCode === 0 && !promoted));
   }
 
-  /** Runs an agent action for an operator or a drill. Cancelled if the cluster stops the resource. */
-  runOutOfBand(run: Omit<AgentRun, 'runId'>): Promise<AgentResult> {
+  /** Runs an action that changes nothing. It is cancelled if the cluster stops the resource. */
+  runOutOfBand(run: ReadOnlyRun): Promise<AgentResult> {
+    return this.#run(run);
+  }
+
+  #run(run: Omit<AgentRun, 'runId'>): Promise<AgentResult> {
     return new Promise((resolve) => {
       const runId = ++this.#lastRunId;
       this.#pending.set(runId, { name: resourceIdOf(run.resource), resolve });

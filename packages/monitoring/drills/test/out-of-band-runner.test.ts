@@ -1,5 +1,5 @@
-import type { AgentResult, AgentRun, AgentRunner } from '@holdfast/ports';
-import { expect, test } from 'vitest';
+import type { AgentResult, AgentRun, AgentRunner, ReadOnlyRun } from '@holdfast/ports';
+import { expect, expectTypeOf, test } from 'vitest';
 import { OutOfBandRunner } from '../src/out-of-band-runner.ts';
 
 test('a hanging drill monitor does not block the stop of the service', async () => {
@@ -40,7 +40,7 @@ test('the result of a manual run goes only to its caller, and a stop cancels the
   const forwarded: AgentResult[] = [];
   const outOfBand = new OutOfBandRunner(runner);
   await outOfBand.start((result) => forwarded.push(result));
-  const manualRun = { resource: 'db', operation: 'start', intervalMs: 0 } as AgentRun;
+  const manualRun = { resource: 'db', operation: 'monitor', intervalMs: 0 } as ReadOnlyRun;
   const done = outOfBand.runOutOfBand(manualRun);
   const [first] = runs;
   emitResult({ runId: first?.runId, opStatus: 0, rcCode: 0, output: 'hello' } as AgentResult);
@@ -49,4 +49,10 @@ test('the result of a manual run goes only to its caller, and a stop cancels the
   outOfBand.run({ runId: 2, resource: 'db', operation: 'stop', intervalMs: 0 } as AgentRun);
   expect(await ended).toMatchObject({ opStatus: 1 });
   expect(forwarded).toEqual([]);
+});
+
+test('the types let no action that may change a resource run out of band', () => {
+  type Run = Parameters<OutOfBandRunner['runOutOfBand']>[0];
+  expectTypeOf<Run['operation']>().toEqualTypeOf<'monitor' | 'validate-all' | 'inspect' | 'setup'>();
+  expectTypeOf<'prepare'>().not.toExtend<Extract<Run, { operation: 'setup' }>['attributes']['step']>();
 });

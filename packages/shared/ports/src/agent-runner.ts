@@ -18,6 +18,45 @@ export interface AgentRun {
   readonly isWatched?: true;
 }
 
+/** The steps of a database agent's action `setup` that change nothing. */
+export const READING_SETUP_STEPS = [
+  'survey',
+  'check',
+  'check-settings',
+  'verify',
+  'pending',
+  'local-data',
+] as const;
+
+/**
+ * A run that changes no resource. Only such a run may bypass the node core; any other is a `resourceAction` request.
+ * A recurring monitor is not among them, because some agents repair their service in it.
+ */
+export type ReadOnlyRun = Omit<AgentRun, 'runId' | 'operation' | 'intervalMs'> & {
+  readonly intervalMs: 0;
+} & (
+    | { readonly operation: 'monitor' | 'validate-all' | 'inspect' }
+    | {
+        readonly operation: 'setup';
+        readonly attributes: { readonly step: (typeof READING_SETUP_STEPS)[number] };
+      }
+  );
+
+/**
+ * Why a node has not run an action that an operator has requested.
+ *
+ * - `noLease`: the node may not act on its own.
+ * - `notRunning`: the instance is not known to run there.
+ * - `busy`: the cluster is starting, stopping or moving it there.
+ * - `notGranted`: the log does not assign it to the node.
+ * - `ownedElsewhere`: the log assigns it to another node.
+ * - `inUse`: the action is for a new resource, and this one exists.
+ */
+export type ActionRefusal = 'noLease' | 'notRunning' | 'busy' | 'notGranted' | 'ownedElsewhere' | 'inUse';
+
+/** The response to a `resourceAction` request. */
+export type ActionOutcome = AgentResult | { readonly refusal: ActionRefusal };
+
 /** The result of a resource agent run. */
 export interface AgentResult {
   readonly runId: number;

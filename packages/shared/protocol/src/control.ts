@@ -90,6 +90,28 @@ type ApiRequestBody =
       readonly refresh?: boolean;
       readonly origin: string;
     }
+  /**
+   * Runs an action that may change a resource on this node. Only the daemon itself makes this request, and it is never
+   * sent to another node. The response is an `ActionOutcome` of @holdfast/ports.
+   */
+  | {
+      readonly kind: 'resourceAction';
+      /** `prepare` is the agent's `setup` for a resource that does not exist yet. */
+      readonly action: 'reload' | 'setup' | 'prepare' | 'start' | 'stop' | 'promote' | 'demote';
+      readonly resource: {
+        readonly id: string;
+        readonly class: string;
+        readonly provider?: string;
+        readonly type: string;
+      };
+      /** The configured parameters and meta attributes. An instance keeps the parameters of its start (rule 20). */
+      readonly attributes: Readonly<Record<string, string>>;
+      /** Parameters of this action alone. They take precedence over all others. */
+      readonly arguments?: Readonly<Record<string, string>>;
+      readonly timeoutMs: number;
+      /** Set if the operator starts or promotes the instance whatever the lease and the log say. */
+      readonly isForced?: boolean;
+    }
   /** Marks an instance as failed so that it is recovered. Naming another node requires feature level 4. */
   | { readonly kind: 'fail'; readonly resource: string; readonly node: string; readonly origin: string }
   | {

@@ -113,7 +113,7 @@ export function clearExpired([id = '', node]: readonly string[]): PcsTranslation
   };
 }
 
-/** Translates `debug-start ID` and its siblings, which run the agent locally, bypassing the cluster. */
+/** Translates `debug-start ID` and its siblings, which run the agent on the local node. */
 export function translateDebug(
   action: string,
   args: readonly string[],

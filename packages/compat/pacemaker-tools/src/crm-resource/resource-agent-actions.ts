@@ -2,7 +2,7 @@ import { type XmlOutput, xml } from '@holdfast/formats';
 import { OP_STATUS, ocfCodeText, operationStatusText, parseDurationMs, type Resource } from '@holdfast/model';
 import { manualActionAttributes, unpackCluster } from '@holdfast/policy-engine';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
-import { type Cluster, refuseAgentRun } from '../cluster.ts';
+import { ACTION_REFUSALS, type Cluster, refuseAgentRun } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, type ToolResult } from '../command-call.ts';
 import { currentInformation } from '../last-known-state.ts';
 import { errorTexts } from '../programs/error-codes.ts';
@@ -40,7 +40,7 @@ interface ManualRun {
   readonly overrides: Readonly<Record<string, string>>;
 }
 
-/** Runs a resource's agent on the local node, bypassing the cluster. @throws CommandFailure */
+/** Runs a resource's agent on the local node, whatever the policy engine wants. @throws CommandFailure */
 export async function runResource(
   call: CommandCall,
   cluster: Cluster,
@@ -95,20 +95,20 @@ export async function validateAgent(
  */
 async function checkSafeToRun(cluster: Cluster, option: RunOption, resource: Resource): Promise<void> {
   const { quorate, leader } = await cluster.status();
-  const refuse = (problem: string): never => {
-    const advice = 'Try setting target-role=Stopped first or specifying the force option';
-    throw new CommandFailure(
-      EXIT.unsafe,
-      `It is not safe to ${option.replace('force-', '')} ${resource.id} here: ${problem}\n${advice}`,
-    );
-  };
   if (!quorate || leader === null)
-    refuse('without quorum, it is unknown whether it is active on another node');
+    refuse(option, resource.id, 'without quorum, it is unknown whether it is active on another node');
   const instances = await activeInstances(cluster, resource);
   const conflicts = ({ role, node }: (typeof instances)[number]) =>
     option === 'force-start' || role === 'Promoted' || node !== cluster.self;
-  if (resource.kind === 'clone' ? instances.some(conflicts) : instances.length > 0)
-    refuse('the cluster claims it is already active');
+  if (instances.some(conflicts)) refuse(option, resource.id, 'the cluster claims it is already active');
+}
+
+function refuse(option: RunOption, id: string, problem: string): never {
+  const advice = 'Try setting target-role=Stopped first or specifying the force option';
+  throw new CommandFailure(
+    EXIT.unsafe,
+    `It is not safe to ${ACTIONS[option]} ${id} here: ${problem}\n${advice}`,
+  );
 }
 
 async function run(
@@ -129,16 +129,29 @@ async function run(
   }
   const configuredMs = Number(attributes.CRM_meta_timeout ?? DEFAULT_TIMEOUT_MS);
   const timeoutMs = parseDurationMs(given.get('timeout') ?? '') ?? configuredMs;
-  const result = await cluster.runAgent?.({
-    ...agent,
-    resource: id ?? 'test',
-    operation: ACTIONS[option],
-    intervalMs: 0,
-    isWatched: true,
-    timeoutMs,
-    attributes: { ...attributes, CRM_meta_timeout: String(timeoutMs) },
-  });
-  return result ? formatAgentResult(call, given, wanted, result) : refuseAgentRun(cluster);
+  const operation = ACTIONS[option];
+  const resource = id ?? 'test';
+  const outcome =
+    operation === 'monitor' || operation === 'validate-all'
+      ? await cluster.runAgent?.({
+          ...agent,
+          resource,
+          operation,
+          intervalMs: 0,
+          isWatched: true,
+          timeoutMs,
+          attributes: { ...attributes, CRM_meta_timeout: String(timeoutMs) },
+        })
+      : await cluster.changeResource?.({
+          action: operation,
+          resource: { id: resource, ...agent },
+          attributes,
+          timeoutMs,
+          isForced: given.has('force'),
+        });
+  if (!outcome) return refuseAgentRun(cluster);
+  if ('refusal' in outcome) return refuse(option, resource, ACTION_REFUSALS[outcome.refusal]);
+  return formatAgentResult(call, given, wanted, outcome);
 }
 
 function formatAgentResult(

@@ -14,7 +14,14 @@ import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
 import type { NodeContext } from '../node-context.ts';
-import { isAdmitted, whyNoAuthority, whyNoRestart, whyNotGranted } from '../permissions/may-start.ts';
+import {
+  isAdmitted,
+  requiredOwnership,
+  rivalsOf,
+  whyNoAuthority,
+  whyNoRestart,
+  whyNotGranted,
+} from '../permissions/may-start.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { FenceExecutor } from './fence-executor.ts';
@@ -182,6 +189,13 @@ export class LocalMember implements MemberFacts {
   notGranted(action: GraphAction): string | null {
     const { facts, state } = this.#context.replica;
     return whyNotGranted(state, facts, this, action);
+  }
+
+  hasRivals(action: GraphAction): boolean {
+    const { facts, state } = this.#context.replica;
+    const instance = requiredOwnership(action);
+    if (instance === undefined) return false;
+    return rivalsOf(state, facts, { instance, node: this.name, incarnation: this.incarnation }).length > 0;
   }
 
   mayHold(resource: string): boolean {

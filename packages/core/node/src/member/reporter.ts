@@ -1,4 +1,4 @@
-import type { OperationExecutor } from '@holdfast/operations';
+import { isUnrecorded, type OperationExecutor } from '@holdfast/operations';
 import type { FencingNote, MemberReport } from '@holdfast/protocol';
 import type { Timers } from '../timers.ts';
 
@@ -93,10 +93,11 @@ export class Reporter {
     const slots = full
       ? [...operations.slots.all()]
       : [...changes.histories].map((id) => operations.slots.get(id)).filter((slot) => slot !== undefined);
-    // Recurring monitors are left out: no report follows when one ends, so the leader would keep waiting for it.
+    // Recurring monitors and reloads by hand are left out: no report follows when one ends, so the leader would keep
+    // waiting for it.
     const inFlight = [...operations.slots.all()]
       .flatMap((slot) => (slot.running ? [slot.running.job, ...slot.queue] : []))
-      .filter((job) => job.intervalMs === 0)
+      .filter((job) => job.intervalMs === 0 && !isUnrecorded(job))
       .map((job) => job.action.operationKey);
     const withAttributes = full || this.#attributesSent !== attributes.version;
     const report: MemberReport = {

@@ -43,6 +43,8 @@ class ExecutorHarness {
       checksMigration: () => false,
       currentMeta: () => undefined,
       restartsInPlace: () => false,
+      hasRivals: () => false,
+      keepsInstances: false,
       mayRestore: () => false,
       isConfigured: () => true,
       revisionsOf: () => '',

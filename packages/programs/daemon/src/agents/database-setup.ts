@@ -1,5 +1,6 @@
 import { HoldfastError, OCF } from '@holdfast/model';
-import { type Cluster, localAttributes } from '@holdfast/pacemaker-tools';
+import { ACTION_REFUSALS, type Cluster, localAttributes } from '@holdfast/pacemaker-tools';
+import { READING_SETUP_STEPS } from '@holdfast/ports';
 import {
   DATABASE_SETUP_TIMEOUT_MS,
   type DatabaseSetupReport,
@@ -67,23 +68,32 @@ export class DatabaseSetup {
 
   async #run({ engine, resource, step, parameters }: DatabaseSetupRequest): Promise<DatabaseSetupReport> {
     const cluster = this.#cluster();
-    const result = await cluster.runAgent?.({
-      class: 'ocf',
-      provider: 'holdfast',
-      type: engine,
-      resource,
-      operation: 'setup',
-      intervalMs: 0,
-      isWatched: true,
-      timeoutMs: DATABASE_SETUP_TIMEOUT_MS,
-      attributes: {
-        ...(await localAttributes(cluster, resource, 'setup')),
-        ...parameters,
-        step,
-        CRM_meta_on_node: cluster.self,
-        CRM_meta_timeout: String(DATABASE_SETUP_TIMEOUT_MS),
-      },
-    });
+    const agent = { class: 'ocf', provider: 'holdfast', type: engine };
+    const timeoutMs = DATABASE_SETUP_TIMEOUT_MS;
+    const attributes = {
+      ...(await localAttributes(cluster, resource, 'setup')),
+      CRM_meta_on_node: cluster.self,
+      CRM_meta_timeout: String(timeoutMs),
+    };
+    const reading = READING_SETUP_STEPS.find((each) => each === step);
+    const result = reading
+      ? await cluster.runAgent?.({
+          ...agent,
+          resource,
+          operation: 'setup',
+          intervalMs: 0,
+          isWatched: true,
+          timeoutMs,
+          attributes: { ...attributes, ...parameters, step: reading },
+        })
+      : await cluster.changeResource?.({
+          action: step === 'prepare' ? 'prepare' : 'setup',
+          resource: { id: resource, ...agent },
+          attributes,
+          arguments: { ...parameters, step },
+          timeoutMs,
+        });
+    if (result && 'refusal' in result) return { problem: ACTION_REFUSALS[result.refusal] };
     if (result?.rcCode === OCF.ok && result.output) return { output: result.output.trim() };
     return { problem: result?.exitReason ?? `the agent exited with code ${result?.rcCode}` };
   }

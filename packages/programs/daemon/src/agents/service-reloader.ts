@@ -1,5 +1,5 @@
 import { OCF, type Primitive } from '@holdfast/model';
-import { type Cluster, localAttributes } from '@holdfast/pacemaker-tools';
+import { ACTION_REFUSALS, type Cluster, localAttributes } from '@holdfast/pacemaker-tools';
 import { RELOAD_TIMEOUT_MS, type ReloadReport, type ReloadRequest } from '@holdfast/protocol';
 import { RequestFields } from '../control/request-fields.ts';
 import { encodeJson } from '../join/join-requests.ts';
@@ -49,7 +49,7 @@ export class ServiceReloader {
   async #onThisHost(resource: string): Promise<ReloadReport> {
     const cluster = this.#options.cluster();
     const report = (await cluster.status()).resources.find(({ id }) => id === resource);
-    if (!report?.nodes.includes(cluster.self)) return { state: 'failed', problem: 'it is not running there' };
+    if (!report) return { state: 'failed', problem: ACTION_REFUSALS.notRunning };
     const agent = agentOf(report.agent);
     const unsupported = {
       state: 'unsupported',
@@ -61,12 +61,15 @@ export class ServiceReloader {
       !/<action[^>]*name=["']reload["']/.test((await this.#options.metadataOf(report.agent)) ?? '')
     )
       return unsupported;
-    const attributes = {
-      ...(await localAttributes(cluster, resource, 'reload')),
-      CRM_meta_timeout: `${RELOAD_TIMEOUT_MS}`,
-    };
-    const run = { resource, operation: 'reload', intervalMs: 0, timeoutMs: RELOAD_TIMEOUT_MS, attributes };
-    const { rcCode, exitReason } = (await cluster.runAgent?.({ ...agent, ...run })) ?? {};
+    const outcome = await cluster.changeResource?.({
+      action: 'reload',
+      resource: { id: resource, ...agent },
+      attributes: await localAttributes(cluster, resource, 'reload'),
+      timeoutMs: RELOAD_TIMEOUT_MS,
+    });
+    if (outcome && 'refusal' in outcome)
+      return { state: 'failed', problem: ACTION_REFUSALS[outcome.refusal] };
+    const { rcCode, exitReason } = outcome ?? {};
     if (rcCode === OCF.ok) return { state: 'reloaded' };
     if (rcCode === OCF.unimplemented) return unsupported;
     return { state: 'failed', problem: exitReason ?? `exit code ${rcCode}` };

@@ -2,6 +2,7 @@ import type { OutOfBandRunner } from '@holdfast/drills';
 import { EMPTY_REVISIONED_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import type { FirstRecord } from '@holdfast/node';
 import { type Cluster, type FenceQueryRunner, lastChangeIn } from '@holdfast/pacemaker-tools';
+import type { ActionOutcome } from '@holdfast/ports';
 import { type ApiRequest, type ApiResponse, errorResponse, type MemberReach } from '@holdfast/protocol';
 import { newestStatus } from '../agent-commands/newest-status.ts';
 import { withQuorumRemedy } from '../control/quorum-remedy.ts';
@@ -52,6 +53,11 @@ export function createClusterView({
     reach: async () => reach(),
     ping,
     runAgent: (run) => agents.runOutOfBand(run),
+    changeResource: async (action) => {
+      const response = await request({ kind: 'resourceAction', ...action });
+      // The only errors are those of a node that cannot take any request now.
+      return response.ok ? (response.value as ActionOutcome) : { refusal: 'noLease' };
+    },
     queryFenceAgent: (question) => fences.query(question),
     request: checkedRequest,
   };

@@ -128,7 +128,13 @@ export async function checkByAgent(
   if (!/name=["']validate-all["']/.test((await metadataOf(agent)) ?? ''))
     return unchecked('its agent has no validate-all action');
   const attributes = { ...parameters, OCF_CHECK_LEVEL: '10', CRM_meta_timeout: String(timeoutMs) };
-  const operation = { resource: id, operation: 'validate-all', intervalMs: 0, timeoutMs, attributes };
+  const operation = {
+    resource: id,
+    operation: 'validate-all',
+    intervalMs: 0,
+    timeoutMs,
+    attributes,
+  } as const;
   const {
     rcCode,
     opStatus,

@@ -11,6 +11,7 @@ const UNROUTED = [
   'pageAuthority',
   'endPageAuthority',
   'join',
+  'resourceAction',
 ] as const;
 
 type Routed = Exclude<ApiRequest['kind'], (typeof UNROUTED)[number]>;

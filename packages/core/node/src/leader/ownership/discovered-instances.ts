@@ -3,10 +3,12 @@ import {
   isFailedProbe,
   isKnownPromoted,
   neverRan,
+  newestRecord,
   type ReportedState,
   type ReportRegistry,
+  readTransitionKey,
 } from '@holdfast/cluster-state';
-import { ownershipSubject, promotedOwnership, type ResourceHistory } from '@holdfast/model';
+import { OP_STATUS, ownershipSubject, promotedOwnership, type ResourceHistory } from '@holdfast/model';
 import { RUNNING_TWICE } from '@holdfast/operator-state';
 import type { Holder, OwnershipRecord } from '@holdfast/protocol/log';
 import type { Uses } from '../../node-context.ts';
@@ -18,7 +20,7 @@ type Context = Uses<'outbox' | 'replica' | 'wallMs'>;
 /**
  * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by
  * hand or by an older leader. The log must name their owner as for any other instance (S2), or they would be started
- * elsewhere without fencing once the node is lost.
+ * elsewhere without fencing once the node is lost. A start that an operator has requested on a node waits for this grant.
  */
 export class DiscoveredInstances {
   readonly #context: Context;
@@ -59,8 +61,12 @@ export class DiscoveredInstances {
         continue;
       }
       const isKnown = (history: ResourceHistory) => !neverRan(state, record, entry, history);
-      if (!isActiveOnNode(entry, instance, isKnown)) continue;
       const ownershipRecord = { instance, node: member, incarnation };
+      if (awaitsGrant(entry.histories.get(instance)) && !facts.prefersAvailability(instance)) {
+        found.push(ownershipRecord);
+        continue;
+      }
+      if (!isActiveOnNode(entry, instance, isKnown)) continue;
       found.push(ownershipRecord);
       // No audit for a clone that was just deleted, because several instances are expected then.
       const isDeleted = facts.definitionOf(ownershipSubject(instance).resource) === undefined;
@@ -105,6 +111,13 @@ export class DiscoveredInstances {
       if (outcomes !== null) this.#ownership.review(member);
     });
   }
+}
+
+/** Returns true if a start or promotion is pending that no leader has ordered. */
+function awaitsGrant(history: ResourceHistory | undefined): boolean {
+  const newest = history && newestRecord(history);
+  if (newest?.opStatus !== OP_STATUS.pending || !/^(start|promote)$/.test(newest.operation)) return false;
+  return readTransitionKey(newest.transitionKey ?? '')?.term === 0;
 }
 
 /**
