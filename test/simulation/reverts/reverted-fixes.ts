@@ -12,6 +12,7 @@ export interface RevertedFix {
 const RUNS_TWICE = /^(S1-exclusive|S2-fence-before-recover|S5-log|S6-one-leader|S10-proof)/;
 const WITNESS = 'core/node/src/authority/witness-protocol.ts';
 const AUTONOMY = 'core/node/src/authority/autonomy.ts';
+const EXECUTOR = 'core/operations/src/operation-executor.ts';
 const FACTS = 'shared/model/src/configuration/configuration-facts.ts';
 const QUORUM_LOSS = 'core/node/src/member/quorum-loss.ts';
 const WATCHDOG_FENCING = 'core/node/src/leader/fencing/watchdog-fencing.ts';
@@ -290,5 +291,34 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     ],
     finding: /^L7-cluster-stop/,
     seed: 29,
+  },
+  'reload-beside-kernel': {
+    // A reload needs only an instance that is active when it is requested.
+    patches: [
+      expression(
+        EXECUTOR,
+        'whyRefused(this.#facts, known, job, nowMs)',
+        "job.operation === 'reload' && known?.activeSince ? undefined : whyRefused(this.#facts, known, job, nowMs)",
+      ),
+      expression(
+        EXECUTOR,
+        'whyRefused(this.#facts, slot, job, nowMs)',
+        "job.operation === 'reload' ? undefined : whyRefused(this.#facts, slot, job, nowMs)",
+      ),
+    ],
+    finding: RUNS_TWICE,
+    seed: 1,
+  },
+  'role-from-last-record': {
+    // A reload forgets a promotion that has exited with 190.
+    patches: [
+      expression(
+        'core/operations/src/operation-history.ts',
+        'recordedReload(this.#role)',
+        "this.#records.get(id + '_last_0')?.rcCode === OCF.degraded ? 'start' : recordedReload(this.#role)",
+      ),
+    ],
+    finding: RUNS_TWICE,
+    seed: 1,
   },
 };

@@ -48,7 +48,7 @@ export class StopCauseChecker implements AgentObserver {
     this.#failedOn.add(host);
   }
 
-  issued(host: string, { operation, resource }: AgentRun): void {
+  issued(host: string, { operation, resource, isWatched: isByHand }: AgentRun): void {
     const site = this.#site;
     const { checkers } = site.world;
     const service = serviceOf(resource);
@@ -60,7 +60,7 @@ export class StopCauseChecker implements AgentObserver {
     // A failover can be over between two observations.
     if (operation === 'start' && site.hostsRunning(service).length === 0)
       site.causes.interrupted.add(service);
-    if (operation !== 'stop' && operation !== 'demote') return;
+    if (isByHand || (operation !== 'stop' && operation !== 'demote')) return;
     if (!site.servicesOn(host).includes(operation === 'stop' ? service : PROMOTED_DATABASE)) return;
     site.observe();
     const action = `${host} runs ${operation} of ${resource}`;

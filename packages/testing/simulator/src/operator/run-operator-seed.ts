@@ -15,6 +15,7 @@ import { FinalReads } from '../workload/final-reads.ts';
 import { ObjectStore } from '../world/object-store.ts';
 import { SeededRandom } from '../world/random.ts';
 import { World } from '../world/world.ts';
+import { withActionsByHand } from './actions-by-hand.ts';
 import { allowStopOf } from './commands.ts';
 import { Episode } from './episode.ts';
 import { assignedPair } from './event-odds.ts';
@@ -161,13 +162,15 @@ function* operate(site: Site, { seed, guardRecovery }: OperatorSeedOptions): Scr
     yield* recover(site, advice);
     if (dlm) yield* settleDlm(site, dlm);
   }
-  // This episode comes last, so that it does not change the course of the others.
-  if (seed % 3 === 0) {
-    yield* tidyUp(site);
+  // These episodes come last, so that they do not change the course of the others.
+  yield* tidyUp(site);
+  yield* recover(site, advice);
+  site.causes.clear();
+  stops.settled();
+  if (seed % 3 === 0) yield* changeVotes(site, advice);
+  else {
+    yield* withActionsByHand(site, new Episode(site, versions).run(PROCEDURES));
     yield* recover(site, advice);
-    site.causes.clear();
-    stops.settled();
-    yield* changeVotes(site, advice);
   }
   writer.stop();
   const reads = new FinalReads(world);

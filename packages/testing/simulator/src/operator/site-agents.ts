@@ -33,6 +33,7 @@ export class SiteAgents implements AgentBehavior {
   begin(run: AgentRun): number | undefined {
     const site = this.#site;
     this.#observer.issued(this.#host, run);
+    site.onAgentRun?.(this.#host, run);
     if (serviceOf(run.resource) === DATABASE) site.world.scores.ids.set(this.#host, run.resource);
     const isActive = site.servicesOn(this.#host).includes(serviceOf(run.resource));
     if (run.operation === 'stop' && isActive) return site.stopMs.get(this.#host);

@@ -1,5 +1,5 @@
 import { type Configuration, DEFAULT_TIMING } from '@holdfast/model';
-import type { LogRecord } from '@holdfast/ports';
+import type { AgentRun, LogRecord } from '@holdfast/ports';
 import type { StatusReport } from '@holdfast/protocol';
 import type { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
@@ -50,6 +50,8 @@ export class Site {
   readonly shutdowns = new Map<string, number>();
   /** Machines that have been removed and wiped, and have not joined again yet. */
   readonly joining = new Set<string>();
+  /** Called when a node begins to run an agent. */
+  onAgentRun: ((host: string, run: AgentRun) => void) | undefined;
   readonly #committedVoters = new Map<string, readonly string[]>();
 
   constructor(

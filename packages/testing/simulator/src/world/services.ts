@@ -114,6 +114,8 @@ export class HostServices {
   readonly uninstalled = new Set<string>();
   /** The types of the agents that have a syntax error. They end every action alike, `meta-data` included. */
   readonly brokenAgents = new Set<string>();
+  /** The exit code of a promotion that succeeds. */
+  promotionCode = 0;
   behavior: AgentBehavior | undefined;
   /** Runs the actions of the DLM controller's resource, to which `faults` do not apply. */
   dlm: DlmAgent | undefined;
@@ -305,6 +307,11 @@ export class HostServices {
       case 'promote':
         if (!this.isActive(run.resource) || random.chance(this.faults.startFailure)) return 1;
         this.#activate(PROMOTED_DATABASE);
+        return this.promotionCode;
+      case 'reload':
+      case 'setup':
+        // Like that of Debian's nginx agent, a reload starts a service that is not running.
+        this.#activate(run.resource);
         return 0;
       case 'demote':
         if (random.chance(this.faults.stopFailure)) return 1;
