@@ -319,6 +319,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: RUNS_TWICE,
-    seed: 1,
+    seed: 25,
   },
 };

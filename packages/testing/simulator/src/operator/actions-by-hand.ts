@@ -1,4 +1,4 @@
-import { setResourceMaintenance, setResourceValue } from '@holdfast/formats';
+import { commandTarget, preferNode, setResourceMaintenance, setResourceValue } from '@holdfast/formats';
 import { OCF, resourceIdOf } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import { DATABASE } from '../workload/extras.ts';
@@ -20,7 +20,7 @@ const MAX_AIMED = 40;
 /**
  * Runs an episode while a second operator acts on single instances, as `resource reload`, the `db` commands and
  * `crm_resource --force-start` do. Half of the actions come at random times, and the others in the middle of a step of
- * a transition. The operator also changes a reloadable parameter of the database, and the node that it prefers.
+ * a transition. The operator also changes a reloadable parameter of the database, and moves its primary.
  */
 export function* withActionsByHand(site: Site, episode: Script): Script {
   const { world, random } = site;
@@ -84,14 +84,14 @@ function* act(site: Site, host: string, id: string, delayMs: number): Script {
 function* changeDatabase(site: Site): Script {
   const { random } = site;
   allowStopOf(site, DATABASE);
-  if (random.chance(0.5)) {
-    site.world.scores.prefer(random.pick(site.hosts), random.integer(1, 10_000));
-    return;
-  }
   const level = String(random.integer(1, 1_000_000));
-  yield* edit(site, `set the level of the database to ${level}`, (draft) => {
+  const node = random.chance(0.5) ? random.pick(site.hosts) : undefined;
+  const description = node ? `move the primary to ${node}` : `set the level of the database to ${level}`;
+  yield* edit(site, description, (draft) => {
     const id = idOf(draft, DATABASE);
-    if (id !== undefined) setResourceValue(draft, id, 'params', 'level', level);
+    if (id === undefined) return;
+    if (node) preferNode(draft, commandTarget(draft, id), { node, role: 'Promoted' });
+    else setResourceValue(draft, id, 'params', 'level', level);
   });
 }
 
