@@ -52,7 +52,8 @@ export type ResourceAction = Omit<Extract<ApiRequest, { kind: 'resourceAction' }
 export const ACTION_REFUSALS: Readonly<Record<ActionRefusal, string>> = {
   noLease: 'the node has no quorum, or has not finished its probes',
   notRunning: 'it is not running there',
-  busy: 'the cluster is starting, stopping or moving it',
+  active: 'the cluster claims it is already active',
+  busy: 'the cluster is probing, starting, stopping or moving it',
   notGranted: 'the cluster has not assigned it to the node',
   ownedElsewhere: 'it may be active on another node',
   inUse: 'the cluster manages a resource of this name',

@@ -20,8 +20,10 @@ export function whyRefused(
   if (ahead.some((each) => GIVING_UP.has(each.operation)) || slot?.isRestarting) return 'busy';
   if (request?.action === 'prepare') return whyNotNew(facts, slot, action, nowMs);
   if (!STARTING.has(operation)) return whyNotOwned(facts, slot, action, nowMs);
+  if (!slot) return 'busy';
+  if (operation === 'start' && slot.activeSince > 0) return 'active';
   // A record for what is known not to be there belongs to a start on its way, or is about to be released.
-  const role = slot?.history.role;
+  const { role } = slot.history;
   const isStale = (each: GraphAction) =>
     (role === 'stopped' || (role === 'unpromoted' && each.operation === 'promote')) &&
     facts.notGranted(each) === null;

@@ -438,7 +438,11 @@ export class OperationExecutor {
       slot.interruption = undefined;
     }
     // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.
-    if (job.intervalMs === 0 && job.operation !== 'notify' && !job.onRestartStep && !isUnrecorded(job)) {
+    // A forced start of an instance that runs is not: its record would say that the instance is unpromoted.
+    const isRepeatedStart = job.request !== undefined && job.operation === 'start' && !before.stopped;
+    const hasRecord =
+      job.operation !== 'notify' && !job.onRestartStep && !isUnrecorded(job) && !isRepeatedStart;
+    if (job.intervalMs === 0 && hasRecord) {
       slot.history.recordPending(this.#executed(slot, slot.running, OP_STATUS.pending));
       this.changes.changed(slot.id);
     }

@@ -47,12 +47,20 @@ export type ReadOnlyRun = Omit<AgentRun, 'runId' | 'operation' | 'intervalMs'> &
  *
  * - `noLease`: the node may not act on its own.
  * - `notRunning`: the instance is not known to run there.
- * - `busy`: the cluster is starting, stopping or moving it there.
+ * - `active`: the instance may be running there already.
+ * - `busy`: the cluster is probing, starting, stopping or moving it there.
  * - `notGranted`: the log does not assign it to the node.
  * - `ownedElsewhere`: the log assigns it to another node.
  * - `inUse`: the action is for a new resource, and this one exists.
  */
-export type ActionRefusal = 'noLease' | 'notRunning' | 'busy' | 'notGranted' | 'ownedElsewhere' | 'inUse';
+export type ActionRefusal =
+  | 'noLease'
+  | 'notRunning'
+  | 'active'
+  | 'busy'
+  | 'notGranted'
+  | 'ownedElsewhere'
+  | 'inUse';
 
 /** The response to a `resourceAction` request. */
 export type ActionOutcome = AgentResult | { readonly refusal: ActionRefusal };

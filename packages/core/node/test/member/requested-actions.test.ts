@@ -195,6 +195,18 @@ test('a promotion by hand is refused beside a primary, and recorded after its de
   ]);
 });
 
+test.each([false, true])(
+  'a start by hand does not make a primary count as a replica (forced: %s)',
+  (isForced) => {
+    const cluster = new StackCluster(replicatedDatabase());
+    cluster.slow.set('n1 start db', 3000);
+    const outcome = begin(cluster, 'n1 start db', { isForced });
+    cluster.load('location other address 1: n3', 1000);
+    expect(cluster.resource('db')?.role).toBe('Promoted');
+    expect(outcome()).toMatchObject(isForced ? DONE : { refusal: 'active' });
+  },
+);
+
 test('a stop by hand that fails costs no node, and the instance is monitored again', () => {
   const cluster = withWeb();
   cluster.faults.set('n2 stop web', OCF.error);
