@@ -71,7 +71,6 @@ export {
   MIGRATION_CHECK,
   migrationCheckOf,
   newestRecord,
-  provesNotPromoted,
   provesStopped,
 } from './reports/history-records.ts';
 export {
