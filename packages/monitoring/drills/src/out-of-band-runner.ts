@@ -12,8 +12,8 @@ interface PendingRun {
 
 /**
  * An agent runner that remembers the last recurring monitor of each locally active resource, with the parameters the
- * instance was started with, and can repeat it. Also runs the actions that change nothing, without reporting their results to
- * the node.
+ * instance was started with, and can repeat it. Also runs the actions that change nothing, without reporting their
+ * results to the node.
  */
 export class OutOfBandRunner implements AgentRunner {
   readonly #runner: AgentRunner;
