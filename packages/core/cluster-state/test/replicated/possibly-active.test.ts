@@ -227,8 +227,8 @@ describe('a stop of the whole cluster', () => {
 });
 
 describe('a resource that is deleted while the daemon of its node is stopped', () => {
-  function replacedBy(text: string): CrmCluster {
-    const cluster = new CrmCluster(`${FENCING}\n${DB}`);
+  function replacedBy(text: string, others = ''): CrmCluster {
+    const cluster = new CrmCluster(`${FENCING}\n${DB}\n${others}`);
     cluster.load('node n3 attributes maintenance=true');
     cluster.stopDaemon('n3');
     cluster.edit((draft) => {
@@ -253,7 +253,8 @@ describe('a resource that is deleted while the daemon of its node is stopped', (
     expect([cluster.where('db'), cluster.where('pg').length]).toEqual([[], 1]);
   });
 
-  test('does not block an unrelated resource', () => {
-    expect(replacedBy('primitive web ocf:test:Other params at=/srv/web').where('web')).toHaveLength(1);
+  test('does not block an unrelated resource that the node has probed', () => {
+    const web = 'primitive web ocf:test:Other params at=/srv/web';
+    expect(replacedBy(web, `${web} meta target-role=Stopped`).where('web')).toHaveLength(1);
   });
 });
