@@ -39,6 +39,7 @@ import { stagedCommand } from './staged-requests.ts';
 import { TimingRequests } from './timing-requests.ts';
 import { unchosenModeError } from './unchosen-mode-error.ts';
 import { undecidedFencingError } from './undecided-fencing-error.ts';
+import { unknownSuccessorError } from './unknown-successor-error.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
 import { VoteRequests } from './vote-requests.ts';
@@ -209,6 +210,7 @@ export class LeaderApi {
       sharedDataError(this.#context, request) ??
       unchosenModeError(this.#context, request) ??
       undecidedFencingError(this.#context, request) ??
+      unknownSuccessorError(this.#context, request) ??
       protectedDeletionError(
         this.#context,
         request,
