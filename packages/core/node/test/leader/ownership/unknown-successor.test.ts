@@ -81,7 +81,10 @@ describe.each(['has left in maintenance', 'is lost'])('while the node of a delet
 
   test('a resource that the node has probed can be enabled, and a fence device can be added', () => {
     const cluster = withAbsentOwner(`${NEW} meta target-role=Stopped`);
-    cluster.edit(replaceBy(`${NEW}\nprimitive pdu stonith:fence_test params ipport=2`), 5000);
+    cluster.edit(
+      replaceBy(`${NEW}\nprimitive pdu stonith:fence_test meta provides=power params ipport=2`),
+      5000,
+    );
     expect(cluster.where('new')).toHaveLength(1);
   });
 
