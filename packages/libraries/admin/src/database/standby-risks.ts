@@ -25,11 +25,13 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
       return choiceWithoutPrimary(own, reports, nowMs)?.kind !== 'refused';
     };
     const absent = copies.map(({ node }) => node).filter((node) => !canHostResources(after, node));
+    const hasSuccessor = staying.some(canTakeOver);
+    if (!hasSuccessor && leaves(record.primary))
+      return `no replica of ${id} can take over from ${record.primary}: see holdfast db status`;
     if (blocksCommits(parametersOf(now, id), record, copies, nowMs, absent))
       return describeCost({ database: id, kind: 'waiting-writes', names: [] });
-    if (staying.some(canTakeOver)) return [];
-    return leaves(record.primary)
-      ? `no replica of ${id} can take over from ${record.primary}: see holdfast db status`
+    return hasSuccessor
+      ? []
       : `after this change, only ${record.primary} has the latest commits of ${id}: see holdfast db status`;
   });
 }
