@@ -39,7 +39,8 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   // These ports are below the ephemeral range, so other tests' connections cannot occupy them.
   const [n1, n2] = [new PostgresNode(directory, 'n1', 5451), new PostgresNode(directory, 'n2', 5452)];
   const configure = (parameters: Readonly<Record<string, string>> = {}) => {
-    for (const each of [n1, n2]) each.parameters = { replication_user: 'replicator', ...parameters };
+    for (const each of [n1, n2])
+      each.parameters = { replication_user: 'replicator', synchronous: 'on', ...parameters };
   };
   const members = (names: string) => writeFileSync(join(directory, 'cluster/members'), `${names}\n`);
   const reportOf = (node: PostgresNode) => replicaReportFromText(node.name, node.attribute());
@@ -183,7 +184,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
         create_replica_command: `cp -r ${directory}/backup/. "$PGDATA"`,
         options: `-p ${n2.port} -c primary_slot_name=missing`,
       });
-      n1.parameters = { replication_user: 'replicator' };
+      n1.parameters = { replication_user: 'replicator', synchronous: 'on' };
       await reinit(n2);
       await expect
         .poll(() => monitored(n2), POLL_OPTIONS)
