@@ -496,7 +496,7 @@ export class Instance {
     }
     const isAsync = context.parameters.synchronous === 'off';
     const isSuccessor = !isFiltered && !neverPromotedOf(context).neverPromoted;
-    const isFit = !upstream?.isDelayed && (isSuccessor || context.parameters.synchronous === 'strict');
+    const isFit = !upstream?.isDelayed && (isSuccessor || (await this.#isLastResort()));
     const now = await ensureReplicating(context, this.sql, {
       state,
       source,
@@ -517,6 +517,14 @@ export class Instance {
       await this.sql.query(context.flavor.statements.waitForReplicas(false));
     context.flavor.seeding.noteProgress?.(context, now.gtid);
     if (now.hasEvents && now.upstream?.isConnected) await mirrorEvents(context, this.sql, source);
+  }
+
+  /** Returns true if strict commits need this replica, because none that could be promoted acknowledges them. */
+  async #isLastResort(): Promise<boolean> {
+    const { parameters, nodeName } = this.#context;
+    const serves = ({ node, sync, lagMs, incomplete, neverPromoted }: replication.CopyReport) =>
+      node !== nodeName && sync === 'waits' && lagMs !== undefined && !incomplete && !neverPromoted;
+    return parameters.synchronous === 'strict' && !(await this.board.reports()).some(serves);
   }
 
   /**
