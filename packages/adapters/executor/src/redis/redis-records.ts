@@ -9,21 +9,31 @@ const NOT_FOUND = 105;
 export const RECORD_SET = 'redis_replication';
 const SET = ['--type', 'crm_config', '--set-name', RECORD_SET];
 
-/** Returns the arguments of `crm_attribute` that name each record whose resource has been deleted. */
-export function staleRedisRecords({ options, nodes, resources }: Configuration): string[][] {
-  const records = options.find(({ id }) => id === RECORD_SET)?.pairs ?? [];
-  if (records.length === 0) return [];
-  const ids = new Set(resources.flatMap(primitivesOf).map(({ id }) => id));
-  const stale = records.flatMap(({ name = '' }) => {
-    const id = /^(.+)(?:_REPL_INFO|-data-status)$/.exec(name)?.[1];
-    return id === undefined || ids.has(id) ? [] : name;
-  });
+/**
+ * Returns the arguments of `crm_attribute` that name each record whose resource has been deleted. A record that only
+ * precedes its resource stays.
+ * @param before an earlier configuration
+ */
+export function staleRedisRecords(present: Configuration, before: Configuration | undefined): string[][] {
+  const { options, nodes } = present;
+  const names = options.find(({ id }) => id === RECORD_SET)?.pairs.map(({ name = '' }) => name) ?? [];
+  if (names.length === 0) return [];
+  const has = (configuration: Configuration | undefined, id: string) =>
+    configuration?.resources.flatMap(primitivesOf).some((each) => each.id === id) ?? false;
+  const stale = names
+    .filter((name) => {
+      const id = /^(.+)(?:_REPL_INFO|-data-status)$/.exec(name)?.[1];
+      return (
+        id !== undefined && !has(present, id) && (names.includes(`${id}-data-status`) || has(before, id))
+      );
+    })
+    .sort((left, right) => Number(left.endsWith('-data-status')) - Number(right.endsWith('-data-status')));
   const ofNodes = nodes.flatMap(({ name: node, attributes }) =>
     attributes
       .flatMap(({ pairs }) => pairs)
       .flatMap(({ name = '' }) => (stale.includes(name) ? [attributeOf(node, name)] : [])),
   );
-  // The options go last, because the attributes are found through them.
+  // The mark of the checks goes last, because the other records are found through it.
   return [...ofNodes, ...stale.map((name) => [...SET, '--name', name])];
 }
 

@@ -33,8 +33,9 @@ export class RecordCleaner implements Observer {
     const { seen, isLeader, onError } = this.#options;
     const { configuration } = seen.configuration();
     if (this.#isDeleting || configuration === this.#examined || !isLeader()) return;
+    const before = this.#examined;
     this.#examined = configuration;
-    const [place] = [...staleTimerRecords(configuration), ...staleRedisRecords(configuration)];
+    const [place] = [...staleTimerRecords(configuration), ...staleRedisRecords(configuration, before)];
     if (place === undefined) return;
     this.#isDeleting = true;
     const args = [...place, '--delete'];
