@@ -108,13 +108,15 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       'switches over to %s, which its replicas follow at once',
       async (target) => {
         await awaitHealthy();
+        const unconfirmed = () =>
+          sql(cluster.machine(target), "show status like 'rpl_semi_sync_master_no_tx'");
+        const before = await unconfirmed();
         const { lost, awayMs } = await databases.underWriteLoad(() =>
           holdfast(`db switchover --to ${target}`),
         );
         console.log(`no writes for ${awayMs} ms`);
         expect(lost).toEqual([]);
-        const status = "show status like 'rpl_semi_sync_master_no_tx'";
-        expect(await sql(cluster.machine(target), status)).toMatch(/\s0$/);
+        expect(await unconfirmed()).toBe(before);
         expect(cluster.machines.filter(isSetAside)).toEqual([]);
       },
     );
@@ -214,7 +216,7 @@ describe.skipIf(reason)('an existing MariaDB primary with a replica, in GTID dom
       );
       await sql(primary, 'use old; insert into kept values (10)');
       await expect(holdfast('db switchover --wait 5')).rejects.toThrow();
-      await holdfast(`node standby ${primary.name} --wait 0`);
+      await holdfast(`node standby ${primary.name} --accept waiting-writes --wait 0`);
       await stopped(primary);
       restore();
       await holdfast(`node online ${primary.name}`);
