@@ -79,6 +79,11 @@ class Speller {
 
   resource(resource: Resource, defaults: Values): Resource {
     const random = this.#random;
+    // The kind of a fence device cannot depend on the date, so it stays as it is written.
+    if (resource.kind === 'primitive' && 'provides' in valuesOf(resource.meta)) {
+      const spelled = this.resource({ ...resource, meta: [] }, defaults);
+      return { ...spelled, meta: [...spelled.meta, ...resource.meta] };
+    }
     const implied = impliedMeta(resource);
     const all = { ...implied, ...valuesOf(resource.meta) };
     const meta = filtered(
