@@ -67,7 +67,7 @@ location a-spare a 50: m2`);
     await holdfast('resource stop a b');
     await mounted('');
     await holdfast('resource param b set options ro');
-    await holdfast('configure location a-away a -inf: m2');
+    await holdfast('configure location a-away a inf: m3');
     await holdfast('resource start a');
     await mounted('m3 /run/disk-a');
     await holdfast('resource start b --wait 0');
