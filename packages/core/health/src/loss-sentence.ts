@@ -30,13 +30,17 @@ export function lossOf(loss: LossForecast): string {
     return `A failure of ${member} would leave the other nodes without quorum${exceptionOf(loss)}.`;
   if (stops.length === 0) return `All running resources would survive a failure of ${member}.`;
   const stopped = stops.filter(({ unpromoted }) => !unpromoted).map(({ resource }) => resource);
-  const demoted = stops.filter(({ unpromoted }) => unpromoted).map(({ resource }) => resource);
+  const demoted = stops
+    .filter((each) => each.unpromoted && !each.blocksWrites)
+    .map(({ resource }) => resource);
+  const blocked = stops.filter(({ blocksWrites }) => blocksWrites).map(({ resource }) => resource);
   const unready = canBeFenced ? stops.find(({ lacksReadyNode }) => lacksReadyNode) : undefined;
   if (unready && stops[0] === unready)
     return `A failure of ${member} would leave ${listed([...stopped, ...demoted])} without a ready node.`;
   const effects = [
     ...(stopped.length > 0 ? [`stop ${listed(stopped)}`] : []),
     ...(demoted.length > 0 ? [`leave ${listed(demoted)} without a promoted instance`] : []),
+    ...(blocked.length > 0 ? [`make the writes to ${listed(blocked)} wait`] : []),
   ];
   const cause =
     canBeFenced || stops.every((each) => each.prefersAvailability)

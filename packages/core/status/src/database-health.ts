@@ -37,7 +37,7 @@ export interface DatabaseHealth {
   readonly withoutPrimary: ReadonlySet<string>;
 }
 
-export const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
+const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
 const ONE_COPY = 'it has one copy, and commits do not wait until its first replica follows';
 
 /** Derives the state of the databases from their agents' replication records and reports (rule 23). */
@@ -55,10 +55,15 @@ export function databaseHealth(
   };
   const losses = new Map<string, LostService[]>();
   const withoutPrimary = new Set<string>();
-  const addLoss = (node: string, resource: string, reason: string) => {
+  const addLoss = (
+    node: string,
+    resource: string,
+    reason: string,
+    how?: Pick<LostService, 'blocksWrites'>,
+  ) => {
     const known = losses.get(node) ?? [];
     if (known.every((each) => each.resource !== resource))
-      losses.set(node, [...known, { resource, unpromoted: true, reason }]);
+      losses.set(node, [...known, { resource, unpromoted: true, reason, ...how }]);
   };
   for (const { id, maintenance: isPartly, copies = [] } of resources) {
     // The resource counts as in maintenance if any one of its nodes is.
@@ -121,7 +126,8 @@ export function databaseHealth(
       );
     }
     for (const { node } of reports)
-      if (blocksCommits(parameter, record, monitored, wallMs, [node])) addLoss(node, id, TOO_FEW);
+      if (blocksCommits(parameter, record, monitored, wallMs, [node]))
+        addLoss(node, id, TOO_FEW, { blocksWrites: true });
   }
   return { warnings, losses, withoutPrimary };
 }

@@ -168,6 +168,8 @@ export interface LostService {
   readonly resource: string;
   /** Set if the resource keeps running, but without a promoted instance. */
   readonly unpromoted?: true;
+  /** Set beside `unpromoted` if a database would have a primary, whose commits would wait for replicas. */
+  readonly blocksWrites?: true;
   /** Set if it has `guarantee=availability`, so that a lack of fencing or quorum is not the cause. */
   readonly prefersAvailability?: true;
   /** Set if a node could take it over, but is not ready to. A failover would try that node all the same. */

@@ -10,7 +10,6 @@ import {
   warningsOf,
 } from '@holdfast/protocol';
 import type { Drain } from '@holdfast/protocol/log';
-import { TOO_FEW } from '../database-health.ts';
 
 /** What the leader knows about the cluster when it decides whether a drain may go on. */
 export interface DrainView {
@@ -60,13 +59,14 @@ export function obstacleToBegin(
   if (stops === undefined) return 'the forecast is being computed';
   const devices = new Set(status.resources.filter((each) => !isService(each)).map(({ id }) => id));
   // Writes that would wait are among the costs, for which the operator can give consent.
-  const isCost = ({ resource, reason }: LostService) =>
-    reason === TOO_FEW &&
+  const isCost = ({ resource, blocksWrites }: LostService) =>
+    blocksWrites &&
     view.costs.some(({ database, kind }) => database === resource && kind === 'waiting-writes');
   const lost = stops.find((each) => !devices.has(each.resource) && !isCost(each));
   if (lost === undefined) return undefined;
   const absent = lost.lacksReadyNode ? 'would have no ready node' : 'would not run';
-  const effect = lost.unpromoted ? 'would have no promoted instance' : absent;
+  const degraded = lost.blocksWrites ? 'would commit no writes' : 'would have no promoted instance';
+  const effect = lost.unpromoted ? degraded : absent;
   return `${lost.resource} ${effect} without ${node}${lost.reason ? ` (${lost.reason})` : ''}`;
 }
 

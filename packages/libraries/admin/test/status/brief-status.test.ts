@@ -378,6 +378,17 @@ describe('a degraded cluster is not reported as healthy', () => {
     );
   });
 
+  test('the forecast tells writes that wait from a missing primary', () => {
+    const stops = [{ resource: 'db', unpromoted: true, blocksWrites: true, reason: 'no replica' } as const];
+    const forecast = [
+      { member: 'n1', quorum: true, proof: true, stops: [] },
+      { member: 'n2', quorum: true, proof: true, stops },
+    ];
+    expect(brief({ forecast }).replaceAll('\n', ' ')).toContain(
+      'A failure of n2 would make the writes to db wait: no replica.',
+    );
+  });
+
   test('the forecast for several services gives the reason of the one that the others depend on', () => {
     const stops = [
       { resource: 'db', reason: 'n2: banned by loc-7' },
