@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { Machine, NEW_BOOT_ID } from '../../harness/namespaces/machine.ts';
+import { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { CLIENT_ADDRESS } from '../../harness/rack/switch.ts';
 import { SHIPPED_TIMING, until } from '../../harness/timing.ts';
@@ -43,9 +43,7 @@ export class RoutedSite {
     const { cluster } = this;
     // Trackers read the state of a link from sysfs, which must be that of the host's own network namespace.
     cluster.equip = async (machine) =>
-      void (await machine.script(
-        `mount -t sysfs sysfs /sys; ip route add default via ${ROUTER}; ${NEW_BOOT_ID}`,
-      ));
+      void (await machine.script(`mount -t sysfs sysfs /sys; ip route add default via ${ROUTER}`));
     await cluster.open(nodes, { ...SHIPPED_TIMING, balancers: '0.0.0.0' });
     cluster.observer?.stop();
     await this.#client.powerOn();

@@ -1,7 +1,6 @@
 // @module-tag soak
 
 import type { ChildProcess } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -44,12 +43,6 @@ describe.skipIf(reason)('five nodes with PostgreSQL and a web pool', () => {
   let client: ChildProcess | undefined;
 
   beforeAll(async () => {
-    // Hosts in namespaces share the kernel's boot id, by which the cluster recognizes a reboot.
-    cluster.equip = async (machine) => {
-      const bootId = join(machine.options.directory, 'boot-id');
-      writeFileSync(bootId, `${randomUUID()}\n`);
-      await machine.exec('mount', '--bind', bootId, '/proc/sys/kernel/random/boot_id');
-    };
     await cluster.open(5);
     await holdfastPostgres.prepare(cluster);
     writeFileSync(join(cluster.directory, 'web.py'), WEB_SERVER);

@@ -1,7 +1,6 @@
 import { type ChildProcess, spawnSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StatusReport } from '../../../packages/libraries/client/src/index.ts';
@@ -116,9 +115,6 @@ export class LockCheckedCluster extends NamespaceCluster {
   }
 
   async #equip(machine: Machine, hasWatchdog: boolean): Promise<void> {
-    const bootId = join(machine.options.directory, 'boot-id');
-    writeFileSync(bootId, `${randomUUID()}\n`);
-    await machine.exec('mount', '--bind', bootId, '/proc/sys/kernel/random/boot_id');
     if (!hasWatchdog) return;
     this.#watchdogs.get(machine)?.stop();
     const device = new WatchdogDevice(machine, async () => {

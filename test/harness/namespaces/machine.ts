@@ -22,10 +22,15 @@ export interface MachineOptions {
   readonly settings?: Readonly<Record<string, unknown>>;
 }
 
-/** The host's init process. It sets up the mounts and the host name, then reaps orphans until power-off. */
+/**
+ * The host's init process. It sets up the mounts and the host name, then reaps orphans until power-off. The hosts share
+ * one kernel, so each boot gets its own boot ID, by which a daemon tells a reboot from its own restart.
+ */
 const INIT = `
 mount -t proc proc /proc
 mount -t tmpfs -o mode=755 tmpfs /run
+cat /proc/sys/kernel/random/uuid > /run/boot-id
+mount --bind /run/boot-id /proc/sys/kernel/random/boot_id
 mkdir -p /run/lock
 mount --bind "$3" /srv
 mount --bind "$4" /etc/hosts
@@ -34,9 +39,6 @@ ip link set lo up
 hostname "$1"
 touch "$2"
 while :; do sleep 1000 & wait $!; done`;
-
-/** The hosts share one kernel, and a daemon tells a reboot from its own restart by this ID. */
-export const NEW_BOOT_ID = `cd /proc/sys/kernel/random && cat uuid > /run/boot-id && mount --bind /run/boot-id boot_id`;
 
 /** A simulated host with its own network, PID, mount and UTS namespaces. All its processes die with PID 1. */
 export class Machine {

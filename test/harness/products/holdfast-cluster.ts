@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { writeInitialDefaults } from '../../../packages/libraries/admin/src/index.ts';
 import type { StatusReport } from '../../../packages/libraries/client/src/index.ts';
 import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
-import { type Machine, NEW_BOOT_ID } from '../namespaces/machine.ts';
+import type { Machine } from '../namespaces/machine.ts';
 import { FENCE_AGENTS, HOLDFAST } from '../paths.ts';
 import { bmcParameters, FENCE_IPMILAN } from '../rack/bmc.ts';
 import { VIRTUAL_IP } from '../rack/rack.ts';
@@ -108,7 +108,6 @@ export class HoldfastCluster extends ResourceCluster {
   }
 
   protected override async prepare(node: Machine): Promise<void> {
-    await node.script(NEW_BOOT_ID);
     if (!this.setup.holdfast?.watchdogs) return;
     const device = new WatchdogDevice(node, () => this.reset(node));
     this.#watchdogs.set(node, device);

@@ -1,5 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
+import { mkdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '../../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../../harness/namespaces/namespace-cluster.ts';
@@ -17,14 +16,7 @@ export class SmallDiskCluster extends NamespaceCluster {
   readonly #mounts: string[] = [];
   readonly #powerChanges = new Map<Machine, Promise<unknown>>();
 
-  /**
-   * Gives each boot a new boot ID. Otherwise a daemon would mistake a power loss for a restart of its process and
-   * restore its attributes.
-   */
   override equip = async (machine: Machine): Promise<void> => {
-    const bootId = join(machine.options.directory, 'boot-id');
-    writeFileSync(bootId, `${randomUUID()}\n`);
-    await machine.exec('mount', '--bind', bootId, '/proc/sys/kernel/random/boot_id');
     const step = this.atNextBoot.get(machine);
     this.atNextBoot.delete(machine);
     await step?.();
