@@ -1,7 +1,9 @@
 import { existsSync, lchownSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type replication, unlessAbsent } from '@holdfast/agent-sdk';
+import { readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
+import { readFromPrimary, unarchivedSegments } from './remote-primary.ts';
 import { replaceServerFile } from './server-file.ts';
 import type { ServerStatus } from './server-status.ts';
 import { historyName, segmentName, segmentStart } from './wal-position.ts';
@@ -70,24 +72,28 @@ export function noteArchiveEnd(
 }
 
 /**
- * Copies the WAL that the primary has not archived aside, after a rewind has fetched it. The rewind has also dropped
- * the slots, and new ones do not reach back, so the first restartpoint would remove those files.
+ * Copies the WAL that the primary has not archived aside, after a rewind or for a new replica. Their slots are new and
+ * do not reach back. A failure is logged, because a replica without these files is better than none.
  */
-export function keepUnarchivedWal(
-  { parameters: { pgdata } }: Context,
-  primary: replication.CopyReport | undefined,
-): void {
-  const [{ at = 0n } = {}] = Object.values(primary?.position ?? {});
-  const from = primary?.archivedTo ?? at;
-  const { uid, gid } = statSync(pgdata);
-  for (const name of readdirSync(join(pgdata, 'pg_wal')).filter((each) => /^[\dA-F]{24}$/.test(each))) {
-    const source = join(pgdata, 'pg_wal', name);
-    const bytes = BigInt(statSync(source).size);
-    // The primary may have been writing a later segment while it was fetched.
-    if (bytes === 0n || segmentStart(name, bytes) < from || segmentStart(name, bytes) + bytes > at) continue;
-    mkdirSync(keptDirectory(pgdata), { recursive: true, mode: 0o700 });
-    lchownSync(keptDirectory(pgdata), uid, gid);
-    copySegment(pgdata, source, join(keptDirectory(pgdata), name));
+export async function fetchUnarchivedWal(context: Context, connection: string): Promise<void> {
+  const { pgdata } = context.parameters;
+  const directory = keptDirectory(pgdata);
+  try {
+    const segmentBytes = BigInt((await readControl(context)).segment);
+    for (const name of await unarchivedSegments(context, connection, segmentBytes)) {
+      const { uid, gid } = statSync(pgdata);
+      mkdirSync(directory, { recursive: true, mode: 0o700 });
+      lchownSync(directory, uid, gid);
+      const file = { path: `pg_wal/${name}`, bytes: segmentBytes };
+      const content = await readFromPrimary(context, connection, file, join(directory, 'fetched'));
+      // The primary may have archived and removed the file in the meantime.
+      if (BigInt(content.length) === segmentBytes) writeSegment(pgdata, join(directory, name), content);
+    }
+  } catch (error) {
+    context.log(
+      'warn',
+      `cannot fetch the WAL that the primary has not archived: ${(error as Error).message}`,
+    );
   }
 }
 
@@ -95,7 +101,7 @@ export function keepUnarchivedWal(
 export function restoreKeptWal(pgdata: string, names: readonly string[]): void {
   for (const name of keptFiles(pgdata).filter((each) => names.includes(each)))
     if (!existsSync(join(pgdata, 'pg_wal', name)))
-      copySegment(pgdata, join(keptDirectory(pgdata), name), join(pgdata, 'pg_wal', name));
+      writeSegment(pgdata, join(pgdata, 'pg_wal', name), readFileSync(join(keptDirectory(pgdata), name)));
 }
 
 /** Lists the files that a recovery needs to get from a position to the start of the newest timeline. */
@@ -139,8 +145,8 @@ function readyFiles(pgdata: string): string[] {
   return names.filter((name) => name.endsWith('.ready')).map((name) => name.replace(/\.ready$/, ''));
 }
 
-function copySegment(pgdata: string, from: string, path: string): void {
-  replaceServerFile(pgdata, { path, temporary: `${path}.new` }, readFileSync(from));
+function writeSegment(pgdata: string, path: string, content: Uint8Array): void {
+  replaceServerFile(pgdata, { path, temporary: `${path}.new` }, content);
 }
 
 function keptFiles(pgdata: string): string[] {

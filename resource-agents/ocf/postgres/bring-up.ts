@@ -17,7 +17,7 @@ import { LONG_RECOVERY_MS } from '../../shared/database/slow-servers.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { reloadedContext, saveParameters } from '../../shared/processes/background-context.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
-import { keepUnarchivedWal } from './archive-duty.ts';
+import { fetchUnarchivedWal } from './archive-duty.ts';
 import { changeSettings } from './auto-conf.ts';
 import {
   type ClusterView,
@@ -361,7 +361,7 @@ async function rejoinPrimary(
   try {
     const isRewound = await rewindTo(context, connection);
     removeForeignEntries(context.parameters.pgdata);
-    if (isRewound) keepUnarchivedWal(context, view.primary);
+    if (isRewound) await fetchUnarchivedWal(context, connection);
     if (isRewound) await noteInHistory(context, `rewound the data to follow ${primary}`);
     if (isRewound || !mustChange) return markAsStandby(context);
   } catch (error) {

@@ -10,6 +10,7 @@ import {
   programDirectory,
   runAsServerUser,
 } from '../../shared/database/server-programs.ts';
+import { fetchUnarchivedWal } from './archive-duty.ts';
 import { replaceStagingPath } from './auto-conf.ts';
 import { COPY_MS, readControl, removeForeignEntries } from './data-files.ts';
 import type { Context } from './parameters.ts';
@@ -33,6 +34,7 @@ export async function createReplica(context: Context, standbyConnection: string)
     becomeStandby(directory);
     keepTablespaces(context);
   });
+  await fetchUnarchivedWal(context, connection);
 }
 
 /** Runs `create_replica_command`. Returns false, leaving the directory empty, if it is unset or fails. */

@@ -1,8 +1,10 @@
+import { readFileSync, rmSync } from 'node:fs';
 import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import type { Context } from './parameters.ts';
 import { SESSION_OPTIONS, type ServerStatus } from './server-status.ts';
-import { parseLsn, segmentName } from './wal-position.ts';
+import { text } from './sql-quoting.ts';
+import { parseLsn, segmentName, segmentStart } from './wal-position.ts';
 
 /* Queries to the primary, run as `replication_user`. None of them needs a superuser. */
 
@@ -14,6 +16,9 @@ export const REWIND_FUNCTIONS = [
   'pg_read_binary_file(text, bigint, bigint, boolean)',
 ];
 const CHECKPOINT_MS = 5 * 60_000;
+const FETCH_MS = 5 * 60_000;
+/** The bytes around a single value in the binary format of COPY (PostgreSQL manual, COPY, "Binary Format"). */
+const COPY_FRAME = { before: 25, after: 2 } as const;
 
 /** Returns the primary's system identifier, timeline and flushed LSN. @throws AgentError */
 export async function identifyPrimary(
@@ -52,10 +57,45 @@ export async function hasRemovedWal(
   return (await runOnPrimary(context, connection, oldest)).stdout.trim() === 't';
 }
 
+/** Lists the finished WAL segments that the primary has yet to archive. @throws AgentError */
+export async function unarchivedSegments(
+  context: Context,
+  connection: string,
+  segmentBytes: bigint,
+): Promise<string[]> {
+  if ((await queryPrimary(context, connection, 'show archive_mode')) !== 'on') return [];
+  const { at } = await identifyPrimary(context, connection);
+  const statement = `select name from pg_ls_dir('pg_wal', true, false) name where name ~ '^[0-9A-F]{24}$'
+    and name || '.done' not in (select pg_ls_dir('pg_wal/archive_status', true, false))`;
+  const names = (await queryPrimary(context, connection, statement)).split('\n').filter(Boolean);
+  return names.filter((name) => segmentStart(name, segmentBytes) + segmentBytes <= at);
+}
+
+/**
+ * Returns the first bytes of a file in the primary's data directory, or none if it is absent.
+ * @param scratch a file that the server's user may write
+ * @throws AgentError
+ */
+export async function readFromPrimary(
+  context: Context,
+  connection: string,
+  { path, bytes }: { readonly path: string; readonly bytes: bigint },
+  scratch: string,
+): Promise<Uint8Array> {
+  const statement = `copy (select pg_read_binary_file(${text(path)}, 0, ${bytes}, true)) to stdout (format binary)`;
+  try {
+    const result = await runOnPrimary(context, connection, statement, FETCH_MS, ['-o', scratch]);
+    if (result.code !== 0) throw new AgentError(`cannot read ${path} on the primary: ${lastLine(result)}`);
+    return readFileSync(scratch).subarray(COPY_FRAME.before, -COPY_FRAME.after);
+  } finally {
+    rmSync(scratch, { force: true });
+  }
+}
+
 /** Checks that `replication_user` may do what a rewind does. @throws AgentError */
 export async function requireRewindPrivileges(context: Context, connection: string): Promise<void> {
   await identifyPrimary(context, connection);
-  const problem = await missingRewindPrivileges(context, (text) => queryPrimary(context, connection, text));
+  const problem = await missingRewindPrivileges(context, (sql) => queryPrimary(context, connection, sql));
   if (problem !== undefined) throw new AgentError(problem);
 }
 
@@ -118,11 +158,12 @@ function runOnPrimary(
   connection: string,
   statement: string,
   timeoutMs?: number,
+  options: readonly string[] = [],
 ): Promise<CommandResult> {
   return runAsServerUser(
     context,
     'psql',
-    ['-XwAtqc', statement, `${connection} dbname=postgres`],
+    [...options, '-XwAtqc', statement, `${connection} dbname=postgres`],
     timeoutMs,
     { env: { PGOPTIONS: SESSION_OPTIONS } },
   );

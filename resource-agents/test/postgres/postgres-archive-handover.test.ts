@@ -1,6 +1,6 @@
 // @module-tag soak
 
-import { appendFileSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replicaReportFromText } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -115,6 +115,29 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))('the WAL arch
     await failOver();
     repairArchive();
     await expectArchived(names);
+  });
+
+  test('gets the files from before its own creation', async () => {
+    await run(n2, 'stop');
+    setMembers('n1\n');
+    await after(n1, () => n1.query('show synchronous_standby_names')).toBe('');
+    rmSync(n2.pgdata, { recursive: true });
+    breakArchive();
+    const names = [writeSegment(n1), writeSegment(n1)];
+    setMembers('n1 n2\n');
+    await run(n2, 'start');
+    await after(n2, () => reportOf(n2)).toMatchObject({ role: 'replica', upstream: 'n1' });
+    await after(n1, () => n1.record()).toContain('wait=1 among=n2');
+    names.push(writeSegment(n1));
+    n1.query('checkpoint');
+    await after(n2, () => n2.query('checkpoint') + n2.query('select count(*) from t')).toBe('3');
+    await failOver();
+    repairArchive();
+    await expectArchived(names);
+    for (const name of names)
+      expect(readFileSync(join(archive, name)).equals(readFileSync(join(n1.pgdata, 'pg_wal', name)))).toBe(
+        true,
+      );
   });
 
   test('passes over a file that is already there, without a warning', async () => {
