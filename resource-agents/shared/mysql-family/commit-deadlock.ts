@@ -12,6 +12,8 @@ import { AnsweredError, Sql, TooManyConnectionsError } from './sql.ts';
  * a commit succeed that no replica has.
  */
 
+/** What a replica runs on the primary before its rebuild. It waits for the commits in progress. */
+export const ROTATE_LOG = 'flush binary logs';
 /** A request for this lock already keeps every new statement from writing. */
 const LOCK = 'flush local tables with read lock';
 /** Milliseconds allowed for the lock to be requested. */
@@ -79,7 +81,11 @@ export async function admitReplicas(
     () => false,
     (error) => error instanceof TooManyConnectionsError || !(error instanceof AnsweredError),
   );
-  if (isLockedOut) await abandonCommits(context, 'keep the replicas from logging in', ADMISSION_MS);
+  if (isLockedOut) return abandonCommits(context, 'keep the replicas from logging in', ADMISSION_MS);
+  const isRotating = ({ user, statement }: Session) =>
+    user === context.parameters.replication_user && statement === ROTATE_LOG;
+  if ((await listSessions(reservedSessions(context).control)).some(isRotating))
+    await abandonCommits(context, 'keep that replica from being rebuilt');
 }
 
 /**

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { ROTATE_LOG } from './commit-deadlock.ts';
 import { hasProof, recordProof } from './completeness.ts';
 import type { SqlClient } from './flavor.ts';
 import { type Context, runFile } from './flavor.ts';
@@ -56,7 +57,7 @@ export async function retryOrGiveUp(
   )
     return false;
   // Rotate the binary log, so that the rebuilt replica starts in a short file: the server scans a file from its start.
-  await primary.query('flush binary logs');
+  await primary.query(ROTATE_LOG);
   rmSync(path);
   return true;
 }
