@@ -41,7 +41,7 @@ export async function collectFinalPositions(
   };
   /** A replica need not be awaited if this one has applied everything that it has received. */
   const isCovered = async (state: ReplicationState) =>
-    isCatchingUp(state) && context.flavor.includes([(await ownState()).gtid], state.upstream?.received ?? '');
+    context.flavor.includes([(await ownState()).gtid], state.upstream?.received ?? '');
   const stateOf = async (node: string, other: SqlClient) => {
     // Only its own monitor can take back such transactions, and only until its replication is stopped.
     const prepare = async (state: ReplicationState) => {
@@ -74,9 +74,11 @@ export async function collectFinalPositions(
         ? filterReason(context, state) !== undefined
         : isReportedFiltered(report) || (state.upstream !== undefined && state.filters.length > 0);
       if (isFiltered || isReportedMissing(report)) return { node, role, atMs: report.atMs, stalled: true };
+      const { position } = state;
+      if (state.unapplied > 0n && !isCatchingUp(state))
+        return { node, role, position, atMs: Date.now(), cutAt, incomplete: true, stalled: true };
       states.set(node, state);
       const isComplete = isOwn ? hasProof(context, state) : isProofValid(proofs.get(node), state);
-      const { position } = state;
       return {
         node,
         role: 'replica',

@@ -550,7 +550,13 @@ export class Instance {
     const cutAt = record?.revision ?? 0;
     const state = isEmpty(context) ? undefined : await applyRelayLog(context, this.sql, MONITOR_APPLY_MS);
     if (state && (state.unapplied > 0n || filterReason(context, state))) {
-      await this.#report(state, 'replica');
+      // A replica that cannot apply its relay log still shows that the last primary has not returned with an old copy.
+      const former = (await board.reports()).find(({ node }) => node === record?.primary)?.shown;
+      const isCovered =
+        former !== undefined &&
+        state.upstream?.isApplying === false &&
+        context.flavor.includes([former], state.upstream.received);
+      await this.#report(state, 'replica', isCovered ? { cutAt, incomplete: true, stalled: true } : {});
       await board.setPromotionScore(undefined);
       return;
     }
