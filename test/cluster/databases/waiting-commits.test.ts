@@ -152,7 +152,7 @@ describe.each(ENGINES)('a new $name database at the defaults', ({ name, server, 
     expect(await database.hasPromotableReplica(cluster, primary.name)).toBe(false);
     const script = 'printf "%s;\\n" "$0" | "$@"';
     await primary.exec('sh', '-c', script, schema, ...database.client());
-    await until('the table', RECOVERY_MS, () => databases.queryPrimary(database.empty).then(() => true));
+    await until('the table', RECOVERY_MS, () => databases.queryPrimary(database.readAll).then(() => true));
     const writes: AcknowledgedWrite[] = [];
     const writer = databases.startWriter(writes);
     onTestFinished(() => writer.stop());
