@@ -1,5 +1,5 @@
+import { makeCertificate } from '@holdfast/transport/certificate';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { makeCertificate } from '../../../dashboard/src/server/make-certificate.ts';
 import { DashboardAuthority } from '../../src/commands/dashboard/authority.ts';
 import { FakeControlServer } from '../fake-control-server.ts';
 import { runAt } from '../run-command.ts';

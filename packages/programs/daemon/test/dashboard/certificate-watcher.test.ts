@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StatusWarning } from '@holdfast/protocol';
+import { makeCertificate } from '@holdfast/transport/certificate';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { makeCertificate } from '../../../dashboard/src/server/make-certificate.ts';
 import { CertificateWatcher } from '../../src/dashboard/certificate-watcher.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-certificate-'));

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import type { ControlClient, PageAuthority } from '@holdfast/client';
 import { hasKeyIdentifier } from '@holdfast/model';
 import { replaceFile } from '@holdfast/store/files';
+import { makeCertificate, type ServerCertificate } from '@holdfast/transport/certificate';
 import { confinableHosts, mayServe } from './certificate-scope.ts';
-import { makeCertificate, type ServerCertificate } from './make-certificate.ts';
 
 const DAY_MS = 86_400_000;
 /** Validity period of a node's certificate. Browsers reject much longer ones. */

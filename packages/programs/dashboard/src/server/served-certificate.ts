@@ -1,5 +1,5 @@
 import type { Server } from 'node:https';
-import type { ServerCertificate } from './make-certificate.ts';
+import type { ServerCertificate } from '@holdfast/transport/certificate';
 
 /** The server's TLS options other than the certificate. They must be passed again with each new certificate. */
 export const TLS = { minVersion: 'TLSv1.2' } as const;

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import type { PageAuthority } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
+import { makeCertificate, type ServerCertificate } from '@holdfast/transport/certificate';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { makeCertificate, type ServerCertificate } from '../../src/server/make-certificate.ts';
 import { nodeCertificate } from '../../src/server/node-certificate.ts';
 
 let directory = '';

@@ -2,8 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { connect } from 'node:tls';
+import { makeCertificate } from '@holdfast/transport/certificate';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { makeCertificate } from '../../src/server/make-certificate.ts';
 import { ServedCertificate, TLS } from '../../src/server/served-certificate.ts';
 
 const made = (name: string) =>
