@@ -1,22 +1,19 @@
-import { findUnchosenModes, HoldfastError, OWN_DATABASE_AGENTS, roughlyApplied } from '@holdfast/model';
+import { findUnchosenModes, HoldfastError, OWN_DATABASE_AGENTS } from '@holdfast/model';
 import type { NodeContext } from '@holdfast/node';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
-import { decodedOperations, mentionsAny } from './staged-requests.ts';
+import { changeError, type ProposedChange } from './proposed-change.ts';
 
 /** Refuses to create a database without a spare replica and without a mode, or to take its mode away. */
 export function unchosenModeError(
-  { replica }: NodeContext,
+  context: NodeContext,
   request: ApiRequest | ReadIndexRequest,
 ): HoldfastError | undefined {
-  if (request.kind !== 'change' && request.kind !== 'changeStaged') return undefined;
-  const { configuration, staged, members } = replica.state;
-  const present = configuration.configuration;
-  if (present.templates.length === 0 && !mentionsAny(staged, request, OWN_DATABASE_AGENTS)) return undefined;
-  const operations = decodedOperations(staged, request);
-  if (operations instanceof HoldfastError) return operations;
-  const nodes = [...members.values()].flatMap(({ name, witness }) => (witness ? [] : name));
+  return changeError(context, request, { mentions: OWN_DATABASE_AGENTS, errorOf });
+}
+
+function errorOf({ present, proposed, nodes }: ProposedChange): HoldfastError | undefined {
   // A database that has the default already keeps it on any number of nodes.
   const existing = new Set(findUnchosenModes(present, []));
-  const added = findUnchosenModes(roughlyApplied(present, operations), nodes).find((id) => !existing.has(id));
+  const added = findUnchosenModes(proposed, nodes).find((id) => !existing.has(id));
   return added === undefined ? undefined : new HoldfastError('DATABASE_MODE_REQUIRED', { id: added });
 }
