@@ -22,6 +22,8 @@ export interface HostExecutorOptions {
   readonly ocfRoot?: string;
   /** PROVIDER/TYPE directories searched before OCF_ROOT/resource.d, for the agents that Holdfast ships. */
   readonly ocfDirectories?: readonly string[];
+  /** @default /etc/init.d */
+  readonly lsbDirectory?: string;
   /** Directories searched for fence agents, in order. @default /usr/sbin, /usr/local/sbin */
   readonly fenceDirectories?: readonly string[];
   /** Directory in which agents keep state until the next boot (HA_RSCTMP). @default /run/resource-agents */
@@ -63,10 +65,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
   const { logger } = options;
   const ocfRoot = options.ocfRoot ?? '/usr/lib/ocf';
   const runFolder = options.runFolder ?? '/run/resource-agents';
-  const locator = new AgentLocator({
-    ocfRoot,
-    ...(options.ocfDirectories === undefined ? {} : { ocfDirectories: options.ocfDirectories }),
-  });
+  const locator = new AgentLocator({ ...options, ocfRoot });
   const spawner = new SpawnerClient({
     logger,
     baseEnvironment: baseEnvironment(

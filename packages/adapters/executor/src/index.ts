@@ -15,8 +15,8 @@ export { configurationTestOf, hasKnownServer } from './systemd/configuration-tes
 export { hasLoadedDropIn } from './systemd/drop-in.ts';
 export { runningSystemctl } from './systemd/known-units.ts';
 export { isPackageManagerRunning } from './systemd/package-manager.ts';
-export { GUARD_FILE, guardedNames, runsInitScript, UnitGuards } from './systemd/unit-guard.ts';
-export { unitOf } from './systemd/unit-name.ts';
+export { GUARD_FILE, guardedNames, UnitGuards } from './systemd/unit-guard.ts';
+export { guardedAgentOf, unitOf } from './systemd/unit-name.ts';
 export {
   createdDirectories,
   environmentFilesOf,

@@ -58,6 +58,14 @@ export {
   namedExclusive,
   operationsThatFence,
 } from './configuration/guarantee.ts';
+export {
+  GUARD_LEVEL,
+  GUARDED_CLASSES,
+  type GuardedResource,
+  guardedResources,
+  unitName,
+  unitOfScript,
+} from './configuration/guarded-units.ts';
 export * from './configuration/maintenance-timers.ts';
 export * from './configuration/mount-sharing.ts';
 export { FAILOVER_ALTERNATIVES, REMOTE_ALTERNATIVE } from './configuration/no-effect.ts';
@@ -163,7 +171,7 @@ export * from './status/poison-pill.ts';
 export * from './status/restrictions.ts';
 export * from './status/ticket-lapse.ts';
 export * from './tracked-checks.ts';
-export { describeUnitRisk, isOwnUnit, UNIT_RISK_KINDS, type UnitRisk } from './unit-risk.ts';
+export { describeUnitRisk, UNIT_RISK_KINDS, type UnitRisk } from './unit-risk.ts';
 export { checkEntity } from './validate/check-entity.ts';
 export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
 export { factsOf } from './validate/entity-facts.ts';

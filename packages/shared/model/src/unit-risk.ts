@@ -1,5 +1,5 @@
 /**
- * - `enabled`: `unit` has no guard, as for an init script, and starts the service at boot.
+ * - `enabled`: `unit` starts the service at boot. Only a daemon before 0.14.0, which writes no guards, reports that.
  * - `unguarded`: the guard of `unit` cannot be written.
  * - `empty-wrapper`: the resource's unit stands for units like `unit`, and starts none.
  */
@@ -43,6 +43,6 @@ export function describeUnitRisk(
 }
 
 /** Whether a risk comes from the resource's own unit. */
-export function isOwnUnit({ agent, unit }: Pick<UnitRisk, 'agent' | 'unit'>): boolean {
+function isOwnUnit({ agent, unit }: Pick<UnitRisk, 'agent' | 'unit'>): boolean {
   return [agent, `${agent}.service`].some((each) => each.replace(/^\w+:/, '') === unit);
 }

@@ -2,6 +2,7 @@ import { ocfEnvironment } from '@holdfast/formats';
 import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import { withRedisGuard } from '../redis/redis-guard.ts';
+import { withScriptPermits } from '../systemd/script-permits.ts';
 import { systemdInvocation } from '../systemd/systemd-invocation.ts';
 import type { AgentLocator } from './agent-locator.ts';
 import { drbdPromotion } from './drbd-promotion.ts';
@@ -15,12 +16,12 @@ export function invocationFor(run: AgentRun, host: InvocationHost): Invocation |
     case 'systemd':
       return systemdInvocation(run, host);
     case 'lsb':
-      return lsbInvocation(run, host.locator);
+      return lsbInvocation(run, host);
     case 'service':
       // As in Pacemaker, an LSB script takes precedence over a systemd unit of the same name.
       return host.locator.lsb(run.type) === undefined
         ? systemdInvocation(run, host)
-        : lsbInvocation(run, host.locator);
+        : lsbInvocation(run, host);
     default:
       return { rcCode: OCF.notInstalled, reason: `unsupported agent class ${run.class}` };
   }
@@ -60,12 +61,12 @@ const LSB_ACTIONS: Readonly<Record<string, string>> = {
   'reload-agent': 'reload',
 };
 
-function lsbInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInvocation {
-  const file = locator.lsb(run.type);
+function lsbInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
+  const file = host.locator.lsb(run.type);
   if (file === undefined) return { rcCode: OCF.notInstalled, reason: `init script ${run.type} not found` };
   const action = LSB_ACTIONS[run.operation];
   if (action === undefined) return unimplemented(run);
-  return {
+  return withScriptPermits(run, host, {
     file,
     args: [action],
     env: {},
@@ -75,7 +76,7 @@ function lsbInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
       const hasAborted = (code === 1 || code === 2) && stdout.trim() === '' && stderr.trim() !== '';
       return hasAborted ? OCF.error : (LSB_STATUS[code] ?? OCF.error);
     },
-  };
+  });
 }
 
 function unimplemented(run: AgentRun): NoInvocation {

@@ -24,6 +24,7 @@ export interface ProcedureContext {
     args: readonly string[];
     env: Readonly<Record<string, string>>;
     timeoutMs: number;
+    maxOutputBytes?: number;
   }): Promise<SpawnReport>;
   remainingMs(): number;
   /** The timeout of the whole operation. */

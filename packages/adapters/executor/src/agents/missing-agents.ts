@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { unitName } from '@holdfast/model';
 import { isExecutable } from '../host/is-executable.ts';
 import { knownUnits, runningSystemctl } from '../systemd/known-units.ts';
-import { unitName, unitOf } from '../systemd/unit-name.ts';
+import { unitOf } from '../systemd/unit-name.ts';
 import { type AgentDirectories, AgentLocator } from './agent-locator.ts';
 
 /** Directories searched for agents of every class. */

@@ -6,6 +6,10 @@ import { readProperties, type UnitProperties } from './unit-properties.ts';
 import type { UnitTree } from './unit-verdict.ts';
 import { isTimer, isWrapper, partNames } from './wrapper-unit.ts';
 
+export const SYSTEMCTL_ENVIRONMENT = { SYSTEMD_COLORS: '0', SYSTEMD_PAGER: '', LC_ALL: 'C' } as const;
+
+type Context = Pick<ProcedureContext, 'execute' | 'remainingMs'>;
+
 /** The pause between two queries doubles from the first value to the second. */
 const FIRST_PAUSE_MS = 25;
 const MAX_PAUSE_MS = 250;
@@ -35,10 +39,10 @@ export class Interruption extends Error {
 export class SystemctlSession {
   /** What the operation was last waiting for, which explains a timeout. */
   obstacle: string | undefined;
-  readonly #context: ProcedureContext;
+  readonly #context: Context;
   #pauseMs = FIRST_PAUSE_MS;
 
-  constructor(context: ProcedureContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -1,11 +1,11 @@
-import { OCF } from '@holdfast/model';
+import { OCF, unitName } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { Invocation, InvocationHost, NoInvocation, ProcedureReport } from '../agents/invocation.ts';
 import { UNIT_DIRECTORY } from './drop-in.ts';
 import { MAX_OUTPUT_BYTES } from './known-units.ts';
-import { Interruption, SystemctlSession } from './systemctl-session.ts';
+import { Interruption, SYSTEMCTL_ENVIRONMENT, SystemctlSession } from './systemctl-session.ts';
 import { explainFailure, explainTimeout } from './unit-failure.ts';
-import { isSingleUnit, unitName } from './unit-name.ts';
+import { isSingleUnit } from './unit-name.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import { UNIT_OPERATIONS, type UnitOutcome } from './unit-operations.ts';
 import { UnitPermits } from './unit-permits.ts';
@@ -27,7 +27,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
   return {
     file: systemctl,
     args: [],
-    env: { SYSTEMD_COLORS: '0', SYSTEMD_PAGER: '', LC_ALL: 'C' },
+    env: SYSTEMCTL_ENVIRONMENT,
     maxOutputBytes: MAX_OUTPUT_BYTES,
     exitCode: (code) => code,
     procedure: (context) => {

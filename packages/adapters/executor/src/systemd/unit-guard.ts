@@ -5,7 +5,6 @@
  */
 import { mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AgentLocator } from '../agents/agent-locator.ts';
 import type { UnitPermits } from './unit-permits.ts';
 import type { UnitProperties } from './unit-properties.ts';
 import { isWrapper, workingParts } from './wrapper-unit.ts';
@@ -71,10 +70,4 @@ ConditionDirectoryNotEmpty=${this.#permits.directoryOf(unit)}
 export function guardedNames(unit: UnitProperties, parts: readonly UnitProperties[]): string[] {
   const known = new Map(parts.map((each) => [each.name, each]));
   return [unit, ...(isWrapper(unit) ? workingParts(unit, known) : [])].map(({ name }) => name);
-}
-
-/** Whether an agent stands for an init script on this host. That gets no permit, although it may call systemctl. */
-export function runsInitScript(agent: string): boolean {
-  const name = /^service:(.+)$/.exec(agent)?.[1];
-  return name !== undefined && new AgentLocator({ ocfRoot: '' }).lsb(name) !== undefined;
 }

@@ -1,8 +1,7 @@
 import type { UnitRisk } from '@holdfast/model';
 import { showUnits } from './known-units.ts';
-import { runsInitScript } from './unit-guard.ts';
 import { unitOf } from './unit-name.ts';
-import { type SystemctlQuery, type UnitProperties, unitsIn } from './unit-properties.ts';
+import type { SystemctlQuery, UnitProperties } from './unit-properties.ts';
 import {
   instancePattern,
   isWrapper,
@@ -13,10 +12,7 @@ import {
 
 type Units = ReadonlyMap<string, UnitProperties>;
 
-/**
- * Returns the wrappers of these agents that start nothing, and the init scripts that a boot starts. Returns undefined
- * if systemd does not respond.
- */
+/** Returns the wrappers of these agents that start nothing, or undefined if systemd does not respond. */
 export async function unitRisks(
   query: SystemctlQuery,
   agents: readonly string[],
@@ -43,18 +39,10 @@ export async function readUnits(
 /** Like `unitRisks`, for units that have been read. */
 export function risksAmong(units: Units, agents: readonly string[]): UnitRisk[] {
   return agents.flatMap((agent): UnitRisk[] => {
-    const name = unitOf(agent) ?? '';
-    const unit = units.get(name);
+    const unit = units.get(unitOf(agent) ?? '');
     if (unit === undefined) return [];
-    if (runsInitScript(agent)) return isEnabled(unit) ? [{ agent, kind: 'enabled', unit: name }] : [];
     return (isWrapper(unit) ? [unit, ...workingParts(unit, units)] : [])
       .filter((each) => isWrapper(each) && startedPartNames(each).length === 0)
       .map((each) => ({ agent, kind: 'empty-wrapper', unit: instancePattern(each) }));
   });
-}
-
-/** A unit that systemd generates from an init script is enabled if a target pulls it in. */
-function isEnabled({ UnitFileState, WantedBy, RequiredBy }: UnitProperties): boolean {
-  if (UnitFileState !== 'generated') return UnitFileState === 'enabled';
-  return [WantedBy, RequiredBy].flatMap(unitsIn).some((name) => name.endsWith('.target'));
 }

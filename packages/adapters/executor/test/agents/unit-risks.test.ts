@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { AgentLocator } from '../../src/agents/agent-locator.ts';
+import { expect, onTestFinished, test } from 'vitest';
 import { unitRisks } from '../../src/index.ts';
 
 type Units = Readonly<Record<string, string>>;
@@ -26,16 +25,6 @@ async function risksOf(agent: string, units: Units) {
 
 test('an enabled unit is no risk, because it has a guard', async () => {
   expect(await risksOf('systemd:web', { 'web.service': 'UnitFileState=enabled' })).toEqual([]);
-});
-
-test('an init script is a risk if a boot starts it', async () => {
-  const lsb = vi.spyOn(AgentLocator.prototype, 'lsb').mockReturnValue('/etc/init.d/web');
-  onTestFinished(() => lsb.mockRestore());
-  const generated = 'UnitFileState=generated';
-  expect(await risksOf('service:web', { 'web.service': `${generated},WantedBy=multi-user.target` })).toEqual([
-    'enabled web.service',
-  ]);
-  expect(await risksOf('service:web', { 'web.service': generated })).toEqual([]);
 });
 
 test('no answer from systemd means unknown', async () => {

@@ -1,6 +1,6 @@
 import type { DrillCoordinator } from '@holdfast/drills';
 import type { History } from '@holdfast/history';
-import { type Configuration, HoldfastError, isOwnUnit } from '@holdfast/model';
+import { type Configuration, HoldfastError } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Transport, TransportPeer } from '@holdfast/ports';
 import {
@@ -205,9 +205,6 @@ export class PeerRequests {
       hostUnitRisks(runners.alerts, agents),
       current && agents.includes('ocf:heartbeat:redis') ? hostRedisRisks(current) : [],
     ]);
-    const enabled = unitRisks?.flatMap((each) =>
-      each.kind === 'enabled' && isOwnUnit(each) ? each.agent : [],
-    );
     const unrecordedAddresses = this.#options.unrecordedAddresses();
     return {
       ...machineFacts(configuration),
@@ -217,7 +214,7 @@ export class PeerRequests {
       lossyLinks: linkQuality().flatMap(({ peer, link, state }) => (state === 'lossy' ? { peer, link } : [])),
       missing,
       ...(redisRisks.length > 0 && { redisRisks }),
-      ...(enabled && unitRisks && { enabled, unitRisks }),
+      ...(unitRisks && { unitRisks }),
     };
   }
 

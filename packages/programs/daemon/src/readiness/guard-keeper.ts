@@ -1,12 +1,17 @@
-import { guardedNames, runsInitScript, type UnitGuards, type UnitPermits, unitOf } from '@holdfast/executor';
-import { type Configuration, ConfigurationFacts, type UnitRisk } from '@holdfast/model';
+import { guardedAgentOf, guardedNames, type UnitGuards, type UnitPermits, unitOf } from '@holdfast/executor';
+import {
+  type Configuration,
+  ConfigurationFacts,
+  GUARD_LEVEL,
+  type GuardedResource,
+  guardedResources,
+  type UnitRisk,
+} from '@holdfast/model';
 import type { NodeInspection } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Observer } from '../lifecycle/observer.ts';
 import type { UnitWatcher } from './unit-watcher.ts';
 
-/** The feature level from which no node can return to 0.13.0, which grants no permits and so could start no unit. */
-const GUARD_LEVEL = 11;
 /** Interval at which the guards are compared with the configuration, which starts no process. */
 const TICK_MS = 1000;
 /** Interval at which the files are read again, and at which a failed change is repeated. */
@@ -24,12 +29,6 @@ export interface GuardKeeperOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** A resource whose unit must not start wherever systemd is asked to. */
-interface Subject {
-  readonly id: string;
-  readonly agent: string;
-}
-
 /**
  * Keeps a guard on the units of the cluster's resources on this host, and permits their starts in maintenance. The
  * operations of a resource grant and revoke the cluster's own permit.
@@ -39,7 +38,7 @@ export class GuardKeeper implements Observer {
   readonly #failures = new Map<string, UnitRisk>();
   #configuration: Configuration | undefined;
   #facts: ConfigurationFacts | undefined;
-  #subjects: readonly Subject[] = [];
+  #subjects: readonly GuardedResource[] = [];
   #installed = new Set<string>();
   /** The state of each unit's permit for maintenance, as this daemon has set it. */
   #opened = new Map<string, boolean>();
@@ -100,7 +99,10 @@ export class GuardKeeper implements Observer {
     if (configuration === this.#configuration) return;
     this.#configuration = configuration;
     this.#facts = new ConfigurationFacts(configuration, this.#facts);
-    this.#subjects = subjectsOf(this.#facts, configuration, seen.self);
+    this.#subjects = guardedResources(this.#facts, configuration, seen.self).map(({ id, agent }) => ({
+      id,
+      agent: guardedAgentOf(agent),
+    }));
   }
 
   /** The maintenance of this node alone permits no second instance of a resource that the cluster runs elsewhere. */
@@ -125,7 +127,7 @@ export class GuardKeeper implements Observer {
       this.#failures.clear();
       this.#installed = await guards.list();
     }
-    const agents = this.#subjects.map(({ agent }) => agent).filter((each) => !runsInitScript(each));
+    const agents = this.#subjects.map(({ agent }) => agent);
     const unread = agents.filter((each) => units.unitsOf(each).length === 0);
     // Silence of systemd does not show that a guard is no longer needed.
     if (unread.length > 0 && !(await units.read(unread))) return;
@@ -165,20 +167,4 @@ export class GuardKeeper implements Observer {
     );
     return isTakenOver ? guardedNames(unit, parts) : [];
   }
-}
-
-/** A clone for all nodes cannot run twice, and its unit may be one without which the host cannot join the cluster. */
-function subjectsOf(facts: ConfigurationFacts, { constraints }: Configuration, self: string): Subject[] {
-  const undiscovered = new Set(
-    constraints.flatMap((each) =>
-      each.kind === 'location' && each.node === self && each.resourceDiscovery === 'never'
-        ? [each.resource]
-        : [],
-    ),
-  );
-  return [...facts.primitives].flatMap(([id, { primitive, parents }]) => {
-    const agent = `${primitive.class}:${primitive.type}`;
-    const isExempt = facts.runsEverywhere(id) || [id, ...parents].some((each) => undiscovered.has(each));
-    return isExempt || unitOf(agent) === undefined ? [] : { id, agent };
-  });
 }

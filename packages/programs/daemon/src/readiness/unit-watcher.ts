@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import {
+  guardedAgentOf,
   hasLoadedDropIn,
   isDown,
   isPackageManagerRunning,
@@ -82,7 +83,9 @@ export class UnitWatcher implements Observer {
     const { resources, templates } = configuration;
     if (this.#configured?.resources === resources && this.#configured.templates === templates) return;
     this.#configured = { resources, templates };
-    this.#agents = [...namedAgents(configuration).keys()].filter((each) => unitOf(each) !== undefined);
+    this.#agents = [...namedAgents(configuration).keys()]
+      .map(guardedAgentOf)
+      .filter((each) => unitOf(each) !== undefined);
     this.#readAtMs = performance.now() + CHANGE_DELAY_MS;
     this.#schedule(CHANGE_DELAY_MS);
   }
