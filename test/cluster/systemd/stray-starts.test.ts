@@ -3,7 +3,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import {
   installedMachinesSkipReason,
   type SystemdContainer,
@@ -28,6 +28,25 @@ const UNITS = {
   'job.timer': '[Timer]\nOnCalendar=2099-01-01',
   'job.service': `[Service]\nType=oneshot\nEnvironment="TEXT=a\\n\\nb"
 ExecStart=/bin/sh -c ': "a\\n\\nActiveState=failed"; until [ -e /root/go ]; do sleep 0.2; done; ${NOTE('ended')}'`,
+};
+/** An init script. One that reads the LSB functions hands its actions to systemctl. */
+const script = (name: string, functions = '') => `#!/bin/sh
+### BEGIN INIT INFO
+# Provides: ${name}
+# Default-Start: 2 3 4 5
+# Default-Stop: 0 1 6
+### END INIT INFO
+${functions}
+case $1 in
+start) echo $(hostname) started >> /mnt/shared/log; start-stop-daemon -Sobmp /run/${name}.pid -x /bin/sleep infinity ;;
+stop) start-stop-daemon -Kop /run/${name}.pid --remove-pidfile ;;
+status) [ -e /run/${name}.pid ] || exit 3 ;;
+esac`;
+const REDIRECT = '. /lib/lsb/init-functions';
+const SCRIPTS = {
+  plain: script('plain'),
+  'redirects.sh': script('redirects', REDIRECT),
+  oldstore: script('oldstore', REDIRECT),
 };
 /** A package whose script restarts its service, as Debian's do for an enabled unit. */
 const PACKAGE = `mkdir -p /root/p/DEBIAN; cd /root/p
@@ -205,6 +224,45 @@ describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
     expect((await pair.status()).warnings.join()).not.toContain('more than one node');
     await expectUndisturbed();
     await pair.unmanage();
+  });
+
+  test.each([
+    ['works by itself', 'lsb:plain', 'plain'],
+    ['calls systemctl', 'service:redirects.sh', 'redirects'],
+    ['stands for the alias of a native unit', 'lsb:oldstore', 'store'],
+  ])('whose init script %s is started only by the cluster', async (_, agent, unit) => {
+    const name = agent.split(':')[1] as keyof typeof SCRIPTS;
+    writeFileSync(join(pair.shared, name), `${SCRIPTS[name]}\n`);
+    await pair.onBoth(
+      `install /mnt/shared/${name} /etc/init.d/; ln -s ../init.d/${name} /etc/rc3.d/S01${name}; systemctl daemon-reload`,
+    );
+    onTestFinished(async () => {
+      await pair.unmanage();
+      await pair.onBoth(`rm /etc/init.d/${name} /etc/rc3.d/S01${name}; systemctl daemon-reload`);
+    }, 300_000);
+    clearLog();
+    await pair.load(`primitive server ${agent} op monitor interval=10s
+      group service server\nlocation home service 1: m1`);
+    await runsOn(m1);
+    for (const machine of pair.machines) await until('the guard', 10_000, () => isGuarded(machine, unit));
+    await pair.shutDown(m2);
+    await pair.settle();
+    expect(await m2.type(`systemctl show -P WantedBy ${unit}`)).toContain('multi-user.target');
+    await m2.type(`service ${unit} start`);
+    expect(log()).toEqual(['m1 started']);
+    await pair.move(m2, () => runsOn(m2));
+    await m1.type(`systemctl restart ${unit}`);
+    expect(log()).toEqual(['m1 started', 'm2 started']);
+    await m2.type(`/etc/init.d/${name} status`);
+    await expectUndisturbed();
+  });
+
+  test('is not added while a node is down, whose next boot would start it', async () => {
+    await pair.shutDown(m2);
+    onTestFinished(() => pair.unmanage(), 300_000);
+    await expect(pair.load('primitive server systemd:store\ngroup service server')).rejects.toThrow(
+      /m2 is offline/,
+    );
   });
 
   test('is an ordinary unit once the package of the cluster is removed', async () => {

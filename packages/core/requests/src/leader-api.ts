@@ -39,6 +39,7 @@ import { stagedCommand } from './staged-requests.ts';
 import { TimingRequests } from './timing-requests.ts';
 import { unchosenModeError } from './unchosen-mode-error.ts';
 import { undecidedFencingError } from './undecided-fencing-error.ts';
+import { unguardedNodeError } from './unguarded-node-error.ts';
 import { unknownSuccessorError } from './unknown-successor-error.ts';
 import { unsafeRecoveryError } from './unsafe-recovery.ts';
 import { unsupportedError } from './unsupported-error.ts';
@@ -211,6 +212,7 @@ export class LeaderApi {
       unchosenModeError(this.#context, request) ??
       undecidedFencingError(this.#context, request) ??
       unknownSuccessorError(this.#context, request) ??
+      unguardedNodeError(this.#context, request) ??
       protectedDeletionError(
         this.#context,
         request,

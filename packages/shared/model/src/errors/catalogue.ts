@@ -155,6 +155,14 @@ export const CATALOGUE = {
       'start the daemon on {node}, fence it (holdfast node fence {node}), or keep {deleted} in the configuration until then',
     exitCode: EXIT.unsafe,
   },
+  CONFIG_UNGUARDED: {
+    what: 'cannot take control of {unit} for {id} while {node} is offline',
+    why: '{node} has no guard for the unit, so its next boot could start a second instance; nothing was applied',
+    action:
+      'start the daemon on {node}, or remove it (holdfast cluster remove {node}); if the unit cannot start there, add ' +
+      '"location {id}-not-on-{node} {id} resource-discovery=never -inf: {node}" to the same change',
+    exitCode: EXIT.unsafe,
+  },
   TICKET_FAILED: {
     what: '{problem}',
     why: 'the ticket command failed, or left a ticket that constraints use unreleased',
