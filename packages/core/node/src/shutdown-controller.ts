@@ -4,7 +4,7 @@ import type { HoldfastError } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import { majorityContactMs } from './authority/majority-contact.ts';
 import type { LocalMember } from './member/local-member.ts';
-import { stopOrDemoteTimeoutMs } from './member/stop-timeout.ts';
+import { stopOrDemoteTimeout } from './member/stop-timeout.ts';
 import type { Uses } from './node-context.ts';
 
 type Context = Uses<
@@ -152,7 +152,7 @@ export class ShutdownController {
     const { facts, state } = this.#context.replica;
     let sumMs = 0;
     for (const [id, { exclusive }] of facts.primitives)
-      if (!exclusive || state.holders.has(id)) sumMs += stopOrDemoteTimeoutMs(this.#context, id, 'stop');
+      if (!exclusive || state.holders.has(id)) sumMs += stopOrDemoteTimeout(this.#context, id, 'stop').ms;
     return sumMs;
   }
 

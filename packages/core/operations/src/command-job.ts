@@ -1,5 +1,5 @@
 import { transitionKey } from '@holdfast/cluster-state';
-import { type GraphAction, OCF } from '@holdfast/model';
+import { type EndingTimeout, type GraphAction, OCF } from '@holdfast/model';
 import type { ActionOutcome } from '@holdfast/ports';
 import type { ActionRequest, Job, ResourceSlot } from './resource-slot.ts';
 import { attributesFor } from './started-instance.ts';
@@ -17,9 +17,15 @@ export function localJob(action: GraphAction, timeoutMs: number, targetRc: numbe
 export function localStopJob(
   { id, lastAction }: ResourceSlot,
   operation: 'stop' | 'demote',
-  timeoutMs: number,
+  { ms: timeoutMs, isLimit }: EndingTimeout,
 ): Job {
-  const attributes = { ...lastAction.attributes, CRM_meta_timeout: String(timeoutMs) };
+  const { CRM_meta_timeout_limit: _, ...last } = lastAction.attributes;
+  const timeout = String(timeoutMs);
+  const attributes = {
+    ...last,
+    CRM_meta_timeout: timeout,
+    ...(isLimit && { CRM_meta_timeout_limit: timeout }),
+  };
   const action = { ...lastAction, id: 0, operation, operationKey: `${id}_${operation}_0`, attributes };
   return localJob(action, timeoutMs, OCF.ok);
 }

@@ -1,4 +1,4 @@
-import type { GraphAction } from '@holdfast/model';
+import type { EndingTimeout, GraphAction } from '@holdfast/model';
 
 /** The facts about the local node that `OperationExecutor` needs. */
 export interface MemberFacts {
@@ -16,7 +16,7 @@ export interface MemberFacts {
   /** Returns true if the log shows a grant of this resource to any incarnation on this boot of the host. */
   mayHold(resource: string): boolean;
   /** Returns the timeout of a stop on this node's own initiative, or undefined if maintenance forbids one (rule 21). */
-  ownStopTimeoutMs(instance: string): number | undefined;
+  ownStopTimeout(instance: string): EndingTimeout | undefined;
   /** Returns the meta attributes that can change between two runs of one recurring operation. */
   currentMeta(resource: NonNullable<GraphAction['resource']>): Record<string, string> | undefined;
   /** Returns true if this node may put back the deleted address of an instance that runs here. */

@@ -1,4 +1,12 @@
-import { type GraphAction, hasFailed, OCF, OP_STATUS, ownershipSubject, STARTING } from '@holdfast/model';
+import {
+  type EndingTimeout,
+  type GraphAction,
+  hasFailed,
+  OCF,
+  OP_STATUS,
+  ownershipSubject,
+  STARTING,
+} from '@holdfast/model';
 import { type ActionOutcome, type AgentResult, assert, type FenceResult } from '@holdfast/ports';
 import { whyRefused } from './action-permission.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
@@ -223,9 +231,9 @@ export class OperationExecutor {
   }
 
   /** Stops or demotes a resource on this node's own initiative (rule 15). */
-  runLocally(resource: string, operation: 'stop' | 'demote', timeoutMs: number, wallMs: number): void {
+  runLocally(resource: string, operation: 'stop' | 'demote', timeout: EndingTimeout, wallMs: number): void {
     const slot = this.slots.toStop(resource);
-    if (slot) this.#enqueue(slot, localStopJob(slot, operation, timeoutMs), wallMs);
+    if (slot) this.#enqueue(slot, localStopJob(slot, operation, timeout), wallMs);
   }
 
   /** Runs a stop or start of an idle instance that is being restarted in place. No report shows that stop (rule 15). */
@@ -627,10 +635,10 @@ export class OperationExecutor {
   #stopsRemains(slot: ResourceSlot, job: Job, result: AgentResult, wallMs: number): boolean {
     const isMissing = slot.isInherited && isProbe(job) && reportsStopped(job, result) && this.#mayHold(slot);
     if (result.opStatus === OP_STATUS.done) slot.isInherited = false;
-    const timeoutMs = isMissing ? this.#facts.ownStopTimeoutMs(slot.id) : undefined;
-    if (timeoutMs === undefined) return false;
+    const timeout = isMissing ? this.#facts.ownStopTimeout(slot.id) : undefined;
+    if (timeout === undefined) return false;
     slot.queue.unshift(job);
-    this.runLocally(slot.id, 'stop', timeoutMs, wallMs);
+    this.runLocally(slot.id, 'stop', timeout, wallMs);
     return true;
   }
 

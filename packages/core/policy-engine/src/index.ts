@@ -21,5 +21,5 @@ export * from './state/index.ts';
 export { actionDigest } from './steps/digests.ts';
 export { failCount } from './steps/fail-counts.ts';
 export { isParameter, parameterDigest } from './steps/parameter-digest.ts';
-export { endingTimeoutMs } from './stop-or-demote-timeout.ts';
+export { endingTimeout } from './stop-or-demote-timeout.ts';
 export { unpackCluster } from './unpack/cluster.ts';

@@ -1,8 +1,14 @@
-import { type ClusterInformation, type Configuration, primitivesOf } from '@holdfast/model';
+import {
+  type ClusterInformation,
+  type Configuration,
+  type EndingTimeout,
+  primitivesOf,
+  TIMEOUT_LIMIT,
+} from '@holdfast/model';
 import { findOperation, operationMeta } from './steps/operation-meta.ts';
 import { unpackCluster } from './unpack/cluster.ts';
 
-const DEFAULT_TIMEOUT_MS = 20_000;
+const DEFAULT: EndingTimeout = { ms: 20_000, isLimit: false };
 
 /** Identifies a stop or demote that is executed outside a transition. */
 export interface StopTimeoutQuery {
@@ -15,12 +21,12 @@ export interface StopTimeoutQuery {
   readonly utcOffsetSeconds?: number;
 }
 
-/** Returns the timeout in milliseconds that a transition would give a stop or demote (20 s by default). */
-export function endingTimeoutMs(configuration: Configuration, query: StopTimeoutQuery): number {
+/** Returns the timeout that a transition would give a stop or demote (20 s by default). */
+export function endingTimeout(configuration: Configuration, query: StopTimeoutQuery): EndingTimeout {
   const { resource, task, nowSeconds, utcOffsetSeconds = 0 } = query;
   // Only this primitive is unpacked, because its operations do not depend on its parents or on other resources.
   const primitive = configuration.resources.flatMap(primitivesOf).find(({ id }) => id === resource);
-  if (primitive === undefined) return DEFAULT_TIMEOUT_MS;
+  if (primitive === undefined) return DEFAULT;
   const alone: ClusterInformation = {
     header: {},
     utcOffsetSeconds,
@@ -29,8 +35,8 @@ export function endingTimeoutMs(configuration: Configuration, query: StopTimeout
   };
   const state = unpackCluster(alone, { definitions: configuration, nowSeconds });
   const instance = state.allResources.find(({ isPrimitive }) => isPrimitive);
-  if (instance === undefined) return DEFAULT_TIMEOUT_MS;
+  if (instance === undefined) return DEFAULT;
   const config = findOperation(instance, task, 0, true);
   const meta = operationMeta(state, instance, { node: undefined, task, intervalMs: 0, config });
-  return Number(meta.get('timeout') ?? DEFAULT_TIMEOUT_MS);
+  return { ms: Number(meta.get('timeout') ?? DEFAULT.ms), isLimit: meta.has(TIMEOUT_LIMIT) };
 }

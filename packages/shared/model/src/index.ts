@@ -101,7 +101,7 @@ export {
   resourceBlocks,
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';
-export { UNIT_STOP_TIMEOUT_MS, withUnitStopTimeout } from './configuration/unit-stop-timeout.ts';
+export { type EndingTimeout, TIMEOUT_LIMIT, withUnitStopTimeout } from './configuration/unit-stop-timeout.ts';
 export * from './detection-timing.ts';
 export * from './drbd/drbd-fencing.ts';
 export * from './drbd/drbd-output.ts';

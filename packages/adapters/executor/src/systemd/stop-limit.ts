@@ -1,4 +1,3 @@
-import { UNIT_STOP_TIMEOUT_MS } from '@holdfast/model';
 import { removeDropIn, writeUnitFile } from './drop-in.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import { stopTimeoutMsOf, type UnitProperties } from './unit-properties.ts';
@@ -11,9 +10,12 @@ const LEAST_TIMEOUT_MS = 20_000;
 /** systemd's `DefaultTimeoutStopSec=`, which is assumed until it has answered. */
 const USUAL_LIMIT_MS = 90_000;
 
-/** Whether the configuration has no timeout for a stop, so that the units decide. */
+/**
+ * Whether the configuration has no timeout for a stop, so that the units decide. The run's timeout differs from the limit
+ * if an operator has given one, or if the instance was started with a longer one (rule 20).
+ */
 export function hasUnitsTimeout({ run }: UnitOperation): boolean {
-  return run.timeoutMs === UNIT_STOP_TIMEOUT_MS;
+  return run.timeoutMs === Number(run.attributes.CRM_meta_timeout_limit);
 }
 
 /**

@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { OCF, OP_STATUS, UNIT_STOP_TIMEOUT_MS } from '@holdfast/model';
+import { OCF, OP_STATUS } from '@holdfast/model';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { TestExecutor } from './test-executor.ts';
 
@@ -170,7 +170,8 @@ test('the name of a unit is not taken for a lost connection', async () => {
 
 test('a stop without a configured timeout ends when the limits of its unit have passed', async () => {
   show('web', 'ActiveState=deactivating,Job=7,TimeoutStopUSec=5s 500ms');
-  expect(await host.run('systemd:web', 'stop', { timeoutMs: UNIT_STOP_TIMEOUT_MS })).toMatchObject({
+  const unconfigured = { timeoutMs: 1_200_000, attributes: { CRM_meta_timeout_limit: '1200000' } };
+  expect(await host.run('systemd:web', 'stop', unconfigured)).toMatchObject({
     opStatus: OP_STATUS.timeout,
     exitReason: 'stop did not finish within 21000 ms: web.service is still deactivating',
   });

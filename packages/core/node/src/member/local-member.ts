@@ -1,5 +1,5 @@
 import type { MemberRecord, QuorumLossAction } from '@holdfast/cluster-state';
-import { type GraphAction, ownershipSubject } from '@holdfast/model';
+import { type EndingTimeout, type GraphAction, ownershipSubject } from '@holdfast/model';
 import type { MemberFacts, PersistedNodeState, Runner } from '@holdfast/operations';
 import {
   currentMeta,
@@ -28,7 +28,7 @@ import { FenceExecutor } from './fence-executor.ts';
 import { InPlaceRestart } from './in-place-restart.ts';
 import { QuorumLoss } from './quorum-loss.ts';
 import { Reporter } from './reporter.ts';
-import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
+import { stopOrDemoteTimeout } from './stop-timeout.ts';
 import { WatchdogController } from './watchdog-controller.ts';
 
 /** The dependencies of `LocalMember` beyond the node context. */
@@ -113,9 +113,9 @@ export class LocalMember implements MemberFacts {
     return Number.isInteger(value) ? value : 0;
   }
 
-  ownStopTimeoutMs(instance: string): number | undefined {
+  ownStopTimeout(instance: string): EndingTimeout | undefined {
     const context = this.#context;
-    return context.autonomy.mayStop(instance) ? stopOrDemoteTimeoutMs(context, instance, 'stop') : undefined;
+    return context.autonomy.mayStop(instance) ? stopOrDemoteTimeout(context, instance, 'stop') : undefined;
   }
 
   currentMeta(resource: NonNullable<GraphAction['resource']>): Record<string, string> | undefined {
@@ -411,7 +411,7 @@ export class LocalMember implements MemberFacts {
   get totalStopTimeoutMs(): number {
     return this.operations.slots
       .activeResources()
-      .reduce((sumMs, id) => sumMs + Math.max(1, stopOrDemoteTimeoutMs(this.#context, id, 'stop')), 0);
+      .reduce((sumMs, id) => sumMs + Math.max(1, stopOrDemoteTimeout(this.#context, id, 'stop').ms), 0);
   }
 
   /** Discards the persisted history and attributes on a clean leave, as the next incarnation has no use for them. */

@@ -5,7 +5,7 @@ import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { Uses } from '../node-context.ts';
 import { overdueTicket, ticketTimeMs, withdrawnTicketUses } from '../tickets/lost-tickets.ts';
 import { WAITS } from '../waits.ts';
-import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
+import { stopOrDemoteTimeout } from './stop-timeout.ts';
 
 type Context = Uses<
   | 'options'
@@ -117,7 +117,7 @@ export class QuorumLoss {
       this.#tried.add(`${operation} ${id}`);
       const text = `${operation === 'stop' ? 'stopping' : 'demoting'} ${id}: this node has lost quorum`;
       outbox.log('warn', `quorum-loss-${operation}`, text, { resource: id });
-      this.#operations.runLocally(id, operation, stopOrDemoteTimeoutMs(this.#context, id, operation), wallMs);
+      this.#operations.runLocally(id, operation, stopOrDemoteTimeout(this.#context, id, operation), wallMs);
       return;
     }
     this.hasFinished = mustStopAll;

@@ -2,7 +2,7 @@ import { resourceIdOf, ticketExpiryMs, ticketLapse } from '@holdfast/model';
 import type { OperationExecutor } from '@holdfast/operations';
 import { NEVER } from '@holdfast/ports';
 import type { LocalMember } from '../member/local-member.ts';
-import { stopOrDemoteTimeoutMs } from '../member/stop-timeout.ts';
+import { stopOrDemoteTimeout } from '../member/stop-timeout.ts';
 import type { Uses } from '../node-context.ts';
 import { ticketTimeMs, withdrawnTicketUses } from './lost-tickets.ts';
 import { resourcesUnorderedWith } from './unordered-resources.ts';
@@ -64,7 +64,7 @@ export class ExpiryEnforcer {
     this.#operations.runLocally(
       resource,
       operation,
-      stopOrDemoteTimeoutMs(this.#context, resource, operation),
+      stopOrDemoteTimeout(this.#context, resource, operation),
       wallMs,
     );
   }

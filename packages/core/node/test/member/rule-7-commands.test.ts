@@ -50,7 +50,7 @@ class ExecutorHarness {
       revisionsOf: () => '',
       isOwnedElsewhere: () => false,
       prefersAvailability: () => false,
-      ownStopTimeoutMs: () => undefined,
+      ownStopTimeout: () => undefined,
       mayHold: () => false,
       notGranted: () => null,
       get appliedIndex() {

@@ -1,17 +1,19 @@
 // @module-tag system
 
 import { StackCluster } from '@holdfast/in-memory-cluster';
-import { UNIT_STOP_TIMEOUT_MS } from '@holdfast/model';
 import { expect, test } from 'vitest';
 
 const UNIT = 'primitive web systemd:web';
+const LEFT_TO_UNIT = 'at most 1200000';
 
 /** Starts `web` on n1, and returns the timeouts of the stops that `change` causes. */
-function stopTimeoutsOf(statements: string, change: (cluster: StackCluster) => void): number[] {
+function stopTimeoutsOf(statements: string, change: (cluster: StackCluster) => void): unknown[] {
   const cluster = new StackCluster(`${statements}\nlocation home web 100: n1`);
-  const timeouts: number[] = [];
-  cluster.onRun = (_host, { resource, operation, timeoutMs }) => {
-    if (resource === 'web' && operation === 'stop') timeouts.push(timeoutMs);
+  const timeouts: unknown[] = [];
+  cluster.onRun = (_host, { resource, operation, timeoutMs, attributes }) => {
+    const isLimit = attributes.CRM_meta_timeout_limit === String(timeoutMs);
+    if (resource === 'web' && operation === 'stop')
+      timeouts.push(isLimit ? `at most ${timeoutMs}` : timeoutMs);
   };
   change(cluster);
   return timeouts;
@@ -20,11 +22,12 @@ function stopTimeoutsOf(statements: string, change: (cluster: StackCluster) => v
 const standby = (cluster: StackCluster) => cluster.load('node n1 attributes standby=on', 4000);
 
 test.each([
-  [UNIT, UNIT_STOP_TIMEOUT_MS],
+  [UNIT, LEFT_TO_UNIT],
   [`${UNIT} op stop timeout=20s`, 20_000],
+  [`${UNIT} op stop timeout=20min`, 1_200_000],
   [`${UNIT}\nop_defaults timeout=30s`, 30_000],
   ['primitive web ocf:test:web\nprimitive other systemd:other', 20_000],
-])('the stop of %j has a timeout of %i ms', (statements, timeoutMs) => {
+])('the stop of %j has a timeout of %s ms', (statements, timeoutMs) => {
   expect(stopTimeoutsOf(statements, standby)).toEqual([timeoutMs]);
 });
 
@@ -42,5 +45,5 @@ test('a node that has lost its quorum also leaves the timeout to the unit', () =
     cluster.isolate('n1');
     cluster.run(60_000);
   };
-  expect(stopTimeoutsOf(`${UNIT}\nproperty no-quorum-policy=stop`, isolate)).toEqual([UNIT_STOP_TIMEOUT_MS]);
+  expect(stopTimeoutsOf(`${UNIT}\nproperty no-quorum-policy=stop`, isolate)).toEqual([LEFT_TO_UNIT]);
 });

@@ -1,11 +1,10 @@
-import { type InstanceOperationOptions, UNIT_STOP_TIMEOUT_MS } from '@holdfast/model';
+import { type InstanceOperationOptions, TIMEOUT_LIMIT } from '@holdfast/model';
 import type { Action, ClusterState, ResourceInstance } from '../state/index.ts';
 import { findOperation, operationMeta } from '../steps/operation-meta.ts';
 
 /** Operations that may have to run after the resource has been removed from the configuration. */
 const STOP_TASKS = ['stop', 'demote'] as const;
-/** A stored default would outweigh a shorter timeout that is configured later. */
-const DEFAULT_TIMEOUTS_MS = ['20000', String(UNIT_STOP_TIMEOUT_MS)];
+const DEFAULT_TIMEOUT_MS = '20000';
 
 /** Returns whether an action can start an instance or discover one: a start, `migrate_from` or probe. */
 export function startsOrFindsInstance({ task, intervalMs }: Action): boolean {
@@ -24,8 +23,10 @@ export function storedStopOptions(
     if (config === undefined && operationDefaults.length === 0) continue;
     const meta = operationMeta(state, resource, { node: undefined, task, intervalMs: 0, config });
     const [timeout, onFail] = [meta.get('timeout'), meta.get('on-fail')];
+    // A stored default would outweigh a shorter timeout that is configured later.
+    const isDefault = timeout === DEFAULT_TIMEOUT_MS || meta.has(TIMEOUT_LIMIT);
     const kept = {
-      ...(timeout === undefined || DEFAULT_TIMEOUTS_MS.includes(timeout) ? {} : { timeout }),
+      ...(timeout === undefined || isDefault ? {} : { timeout }),
       ...(onFail === undefined ? {} : { 'on-fail': onFail }),
     };
     if (Object.keys(kept).length > 0) options[task] = kept;

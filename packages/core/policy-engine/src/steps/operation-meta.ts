@@ -4,6 +4,7 @@ import {
   parseDurationMs,
   parseTime,
   type RuleContext,
+  TIMEOUT_LIMIT,
 } from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
@@ -158,13 +159,15 @@ function normalise(
 ): void {
   if (intervalMs > 0) meta.set('interval', String(intervalMs));
   else meta.delete('interval');
-  let timeout = parseDurationMs(meta.get('timeout') ?? '') ?? DEFAULT_TIMEOUT_MS;
+  if (meta.has('timeout')) meta.delete(TIMEOUT_LIMIT);
+  let timeout = parseDurationMs(meta.get('timeout') ?? meta.get(TIMEOUT_LIMIT) ?? '') ?? DEFAULT_TIMEOUT_MS;
   // A fence device's `pcmk_monitor_timeout` overrides the operation's timeout.
   if (resource.fenceDevice && (task === 'monitor' || task === 'start')) {
     const own = fenceMonitorTimeout(state, resource);
     if (own !== undefined) timeout = own;
   }
   meta.set('timeout', String(timeout));
+  if (meta.has(TIMEOUT_LIMIT)) meta.set(TIMEOUT_LIMIT, String(timeout));
   const delay = meta.get('start-delay');
   if (delay !== undefined) {
     meta.set('start-delay', String(parseDurationMs(delay) ?? 0));

@@ -1,6 +1,6 @@
 import { EMPTY_CONFIGURATION } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { endingTimeoutMs } from '../../src/index.ts';
+import { endingTimeout } from '../../src/index.ts';
 import { primitive } from '../small-cluster.ts';
 
 test('evaluates the rules for a stop timeout in local time, as a transition does', () => {
@@ -18,6 +18,6 @@ test('evaluates the rules for a stop timeout in local time, as a transition does
     operationDefaults: [{ id: 'd', rules, pairs }],
   };
   const query = { resource: 'web', task: 'stop', nowSeconds: Date.UTC(2030, 0, 2, 2) / 1000 } as const;
-  expect(endingTimeoutMs(configuration, query)).toBe(20_000);
-  expect(endingTimeoutMs(configuration, { ...query, utcOffsetSeconds: -5 * 3600 })).toBe(300_000);
+  expect(endingTimeout(configuration, query).ms).toBe(20_000);
+  expect(endingTimeout(configuration, { ...query, utcOffsetSeconds: -5 * 3600 }).ms).toBe(300_000);
 });

@@ -2,15 +2,22 @@ import { namedAgents } from '../validate/named-agents.ts';
 import type { AttributeBlock } from './attributes.ts';
 import type { Configuration } from './configuration.ts';
 
-/** Lowest feature level at which every node takes `UNIT_STOP_TIMEOUT_MS` for the request to ask the unit. */
+/** Lowest feature level at which every node understands `TIMEOUT_LIMIT`. */
 const UNIT_STOP_TIMEOUT_LEVEL = 11;
 
 /**
- * The timeout of a systemd unit's stop if the configuration has none. Only the node that runs the stop knows the unit,
- * and shortens this time to what the unit needs. The other parts wait for the whole of it, which is 20 minutes. The odd
- * millisecond tells it from a timeout that an operator has chosen.
+ * The attribute of a systemd unit's stop that takes the place of its timeout if the configuration has none. Only the
+ * node that runs the stop knows the unit, and shortens this time to what the unit needs. The other parts wait for the
+ * whole of it. An action has the attribute only if it applies.
  */
-export const UNIT_STOP_TIMEOUT_MS = 1_200_001;
+export const TIMEOUT_LIMIT = 'timeout-limit';
+
+/** The timeout of a stop or demotion. */
+export interface EndingTimeout {
+  readonly ms: number;
+  /** Whether it comes from `TIMEOUT_LIMIT`. */
+  readonly isLimit: boolean;
+}
 
 const LAST_DEFAULT: AttributeBlock = {
   id: 'holdfast-unit-stop',
@@ -25,10 +32,10 @@ const LAST_DEFAULT: AttributeBlock = {
       ],
     },
   ],
-  pairs: [{ id: 'holdfast-unit-stop-timeout', name: 'timeout', value: `${UNIT_STOP_TIMEOUT_MS}ms` }],
+  pairs: [{ id: 'holdfast-unit-stop-timeout', name: TIMEOUT_LIMIT, value: '20min' }],
 };
 
-/** Adds `UNIT_STOP_TIMEOUT_MS` as the operation default that all others override. */
+/** Adds `TIMEOUT_LIMIT` to the operation defaults. */
 export function withUnitStopTimeout(configuration: Configuration, featureLevel: number): Configuration {
   // A default with a rule slows the policy engine down, so a cluster without units gets none.
   const hasUnits = [...namedAgents(configuration).keys()].some((agent) => agent.startsWith('systemd:'));
