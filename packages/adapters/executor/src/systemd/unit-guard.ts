@@ -32,12 +32,12 @@ export class UnitGuards {
     this.#header = `# Written by holdfastd for the node in ${JSON.stringify(stateDirectory)}.\n`;
   }
 
-  /** Returns the units that have a guard. */
+  /** Returns the units that have a guard. Throws if that is unknown for one, whose guard might never be removed. */
   async list(): Promise<Set<string>> {
     const units = new Set<string>();
     for (const entry of await readdir(this.#directory)) {
       if (!entry.endsWith('.d')) continue;
-      const text = await readFile(join(this.#directory, entry, GUARD_FILE), 'utf8').catch(() => '');
+      const text = await readFile(join(this.#directory, entry, GUARD_FILE), 'utf8').catch(emptyIfAbsent);
       if (text.startsWith(this.#header)) units.add(entry.slice(0, -'.d'.length));
     }
     return units;
@@ -61,6 +61,11 @@ ConditionDirectoryNotEmpty=${this.#permits.directoryOf(unit)}
     // The directory may have other drop-ins.
     await rmdir(join(this.#directory, `${unit}.d`)).catch(() => undefined);
   }
+}
+
+function emptyIfAbsent(error: NodeJS.ErrnoException): string {
+  if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return '';
+  throw error;
 }
 
 /**

@@ -125,7 +125,11 @@ export class GuardKeeper implements Observer {
     if (isDue) {
       this.#verifyAtMs = performance.now() + VERIFY_MS;
       this.#failures.clear();
-      this.#installed = await guards.list();
+      // One unreadable directory must not keep the other units from getting their guards.
+      this.#installed = await guards.list().catch((error: unknown) => {
+        this.#options.onError(error);
+        return this.#installed;
+      });
     }
     const agents = this.#subjects.map(({ agent }) => agent);
     const unread = agents.filter((each) => units.unitsOf(each).length === 0);

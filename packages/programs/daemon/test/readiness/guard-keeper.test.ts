@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UnitGuards, UnitPermits, type UnitProperties, unitOf } from '@holdfast/executor';
@@ -9,7 +9,7 @@ import { GuardKeeper } from '../../src/readiness/guard-keeper.ts';
 const WEB = 'primitive web systemd:web';
 
 /** A node `m1` with its own directories for units. */
-function host(statements: string) {
+function host(statements: string, onError = (error: unknown): void => expect.unreachable(String(error))) {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-guards-'));
   const [etc, run] = [join(root, 'etc'), join(root, 'run')];
   for (const each of [etc, run]) mkdirSync(each);
@@ -32,7 +32,7 @@ function host(statements: string) {
     permits,
     guards,
     reload,
-    onError: (error) => expect.unreachable(String(error)),
+    onError,
   });
   keeper.start();
   onTestFinished(() => {
@@ -98,4 +98,15 @@ test('a guard that cannot be written is reported, and a reload that fails is rep
   for (let round = 0; round < 3; round++) await keeper.update();
   expect(keeper.failures).toEqual([{ agent: 'systemd:web', kind: 'unguarded', unit: 'web.service' }]);
   expect(reload).toHaveBeenCalledTimes(2);
+});
+
+test('a directory that cannot be read is reported, and other units still get their guards', async () => {
+  const onError = vi.fn();
+  const { etc, keeper, probe } = host(WEB, onError);
+  // Unlike a mode, a loop also stops root.
+  symlinkSync('db.service.d', join(etc, 'db.service.d'));
+  probe();
+  await keeper.update();
+  expect(onError.mock.calls).toMatchObject([[{ code: 'ELOOP' }]]);
+  expect(readdirSync(join(etc, 'web.service.d'))).toHaveLength(1);
 });
