@@ -164,7 +164,8 @@ export class Checkers {
     this.quorum.acts(host.name, `${run.operation} of ${run.resource}`, now);
     const incarnation = host.node?.inspect().incarnation ?? 0;
     this.authority.startCommanded(host.name, incarnation, subject);
-    // Only a run by hand has its output captured. It needs no leader's order.
+    // A run by hand, the only kind whose output is captured, executes no leader's command, so S6 has no term to compare.
+    // It still needs quorum, a lease and a grant, which are checked above.
     if (!run.isWatched) this.obedience.executed(host.name, host.generation, run);
     this.losing.startCommanded(host.name, host.generation, subject);
   }

@@ -60,6 +60,7 @@ export class StopCauseChecker implements AgentObserver {
     // A failover can be over between two observations.
     if (operation === 'start' && site.hostsRunning(service).length === 0)
       site.causes.interrupted.add(service);
+    // The operator's request is the cause of an action by hand, which is also the way to stop an unmanaged resource.
     if (isByHand || (operation !== 'stop' && operation !== 'demote')) return;
     if (!site.servicesOn(host).includes(operation === 'stop' ? service : PROMOTED_DATABASE)) return;
     site.observe();
