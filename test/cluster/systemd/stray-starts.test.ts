@@ -38,7 +38,7 @@ const script = (name: string, functions = '') => `#!/bin/sh
 ### END INIT INFO
 ${functions}
 case $1 in
-start) echo $(hostname) started >> /mnt/shared/log; start-stop-daemon -Sobmp /run/${name}.pid -x /bin/sleep infinity ;;
+start) echo $(hostname) started >> /mnt/shared/${name}.log; start-stop-daemon -Sobmp /run/${name}.pid -x /bin/sleep infinity ;;
 stop) start-stop-daemon -Kop /run/${name}.pid --remove-pidfile ;;
 status) [ -e /run/${name}.pid ] || exit 3 ;;
 esac`;
@@ -59,7 +59,7 @@ const EMERGENCY = 'rm /etc/systemd/system/*.d/zz-holdfast-guard.conf; systemctl 
 describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
   const pair = new UnitPair();
   const [m1, m2] = pair.machines as [SystemdContainer, SystemdContainer];
-  const log = () => readFileSync(join(pair.shared, 'log'), 'utf8').split('\n').filter(Boolean);
+  const log = (file = 'log') => readFileSync(join(pair.shared, file), 'utf8').split('\n').filter(Boolean);
   const clearLog = () => writeFileSync(join(pair.shared, 'log'), '');
   const runsOn = ({ name }: SystemdContainer) =>
     until(`the service on ${name}`, 90_000, async () => {
@@ -80,6 +80,12 @@ describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
     await runsOn(m1);
     for (const machine of pair.machines) await until('the guard', 10_000, () => isGuarded(machine, unit));
     clearLog();
+  }
+
+  /** `store` is enabled, so a boot starts it while it is no resource. */
+  async function unmanageAfterBoot(): Promise<void> {
+    await pair.unmanage();
+    await pair.onBoth('systemctl stop store');
   }
 
   beforeAll(async () => {
@@ -227,17 +233,17 @@ describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
   });
 
   test.each([
-    ['works by itself', 'lsb:plain', 'plain'],
-    ['calls systemctl', 'service:redirects.sh', 'redirects'],
-    ['stands for the alias of a native unit', 'lsb:oldstore', 'store'],
-  ])('whose init script %s is started only by the cluster', async (_, agent, unit) => {
+    ['works by itself', 'lsb:plain', 'plain', 'plain.log'],
+    ['calls systemctl', 'service:redirects.sh', 'redirects', 'redirects.log'],
+    ['stands for the alias of a native unit', 'lsb:oldstore', 'store', 'log'],
+  ])('whose init script %s is started only by the cluster', async (_, agent, unit, file) => {
     const name = agent.split(':')[1] as keyof typeof SCRIPTS;
     writeFileSync(join(pair.shared, name), `${SCRIPTS[name]}\n`);
     await pair.onBoth(
       `install /mnt/shared/${name} /etc/init.d/; ln -s ../init.d/${name} /etc/rc3.d/S01${name}; systemctl daemon-reload`,
     );
     onTestFinished(async () => {
-      await pair.unmanage();
+      await unmanageAfterBoot();
       await pair.onBoth(`rm /etc/init.d/${name} /etc/rc3.d/S01${name}; systemctl daemon-reload`);
     }, 300_000);
     clearLog();
@@ -249,17 +255,17 @@ describe.skipIf(reason)('a unit of the cluster', { timeout: 600_000 }, () => {
     await pair.settle();
     expect(await m2.type(`systemctl show -P WantedBy ${unit}`)).toContain('multi-user.target');
     await m2.type(`service ${unit} start`);
-    expect(log()).toEqual(['m1 started']);
+    expect(log(file)).toEqual(['m1 started']);
     await pair.move(m2, () => runsOn(m2));
     await m1.type(`systemctl restart ${unit}`);
-    expect(log()).toEqual(['m1 started', 'm2 started']);
+    expect(log(file)).toEqual(['m1 started', 'm2 started']);
     await m2.type(`/etc/init.d/${name} status`);
     await expectUndisturbed();
   });
 
   test('is not added while a node is down, whose next boot would start it', async () => {
     await pair.shutDown(m2);
-    onTestFinished(() => pair.unmanage(), 300_000);
+    onTestFinished(unmanageAfterBoot, 300_000);
     await expect(pair.load('primitive server systemd:store\ngroup service server')).rejects.toThrow(
       /m2 is offline/,
     );
