@@ -38,7 +38,8 @@ const script = (name: string, functions = '') => `#!/bin/sh
 ### END INIT INFO
 ${functions}
 case $1 in
-start) echo $(hostname) started >> /mnt/shared/${name}.log; start-stop-daemon -Sobmp /run/${name}.pid -x /bin/sleep infinity ;;
+start) echo $(hostname) started >> /mnt/shared/${name}.log
+  start-stop-daemon -Sobmp /run/${name}.pid -x /bin/sleep infinity ;;
 stop) start-stop-daemon -Kop /run/${name}.pid --remove-pidfile ;;
 status) [ -e /run/${name}.pid ] || exit 3 ;;
 esac`;
