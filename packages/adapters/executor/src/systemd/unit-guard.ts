@@ -5,7 +5,6 @@
  */
 import { mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AgentLocator } from '../agents/agent-locator.ts';
 import type { UnitPermits } from './unit-permits.ts';
 import type { UnitProperties } from './unit-properties.ts';
 import { isWrapper, workingParts } from './wrapper-unit.ts';
@@ -33,12 +32,12 @@ export class UnitGuards {
     this.#header = `# Written by holdfastd for the node in ${JSON.stringify(stateDirectory)}.\n`;
   }
 
-  /** Returns the units that have a guard. */
+  /** Returns the units that have a guard. Throws if that is unknown for one, whose guard might never be removed. */
   async list(): Promise<Set<string>> {
     const units = new Set<string>();
     for (const entry of await readdir(this.#directory)) {
       if (!entry.endsWith('.d')) continue;
-      const text = await readFile(join(this.#directory, entry, GUARD_FILE), 'utf8').catch(() => '');
+      const text = await readFile(join(this.#directory, entry, GUARD_FILE), 'utf8').catch(emptyIfAbsent);
       if (text.startsWith(this.#header)) units.add(entry.slice(0, -'.d'.length));
     }
     return units;
@@ -64,6 +63,11 @@ ConditionDirectoryNotEmpty=${this.#permits.directoryOf(unit)}
   }
 }
 
+function emptyIfAbsent(error: NodeJS.ErrnoException): string {
+  if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return '';
+  throw error;
+}
+
 /**
  * Returns the names of the units that are guarded for a resource: its own, and the parts of a wrapper. The job of a
  * timer is left out, because a person who starts a backup by hand would take its silent omission for a success.
@@ -71,10 +75,4 @@ ConditionDirectoryNotEmpty=${this.#permits.directoryOf(unit)}
 export function guardedNames(unit: UnitProperties, parts: readonly UnitProperties[]): string[] {
   const known = new Map(parts.map((each) => [each.name, each]));
   return [unit, ...(isWrapper(unit) ? workingParts(unit, known) : [])].map(({ name }) => name);
-}
-
-/** Whether an agent stands for an init script on this host. That gets no permit, although it may call systemctl. */
-export function runsInitScript(agent: string): boolean {
-  const name = /^service:(.+)$/.exec(agent)?.[1];
-  return name !== undefined && new AgentLocator({ ocfRoot: '' }).lsb(name) !== undefined;
 }
