@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { AgentError, ReplicationBoard } from '@holdfast/agent-sdk';
 import { syncDirectorySync } from '@holdfast/store/files';
 import type { Context, SqlClient } from '../../shared/mysql-family/flavor.ts';
-import { optionValue } from '../../shared/mysql-family/server.ts';
+import { optionValue } from '../../shared/mysql-family/pending-restart.ts';
 
 /** Retention in seconds of the agent's own binary log. A replica that was down for longer is rebuilt. */
 const RETENTION_SECONDS = 7 * 86_400;

@@ -6,6 +6,7 @@ import type { Context, Flavor, Source, SqlClient } from '../../shared/mysql-fami
 import { setAsideBinaryLogs } from '../../shared/mysql-family/rebuild.ts';
 import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
+import { serverProtection } from '../../shared/mysql-family/trusted-servers.ts';
 import { expiryOptions } from './binary-logs.ts';
 import {
   includes,
@@ -60,8 +61,10 @@ export const MARIADB: Flavor<MariadbState> = {
   seeding,
 
   // Clients of 11.4 and later reject an unverifiable certificate by default, which most older servers have.
-  tlsArguments: (ca) =>
-    ca ? [`--ssl-ca=${ca}`, '--ssl-verify-server-cert'] : ['--skip-ssl-verify-server-cert'],
+  tlsArguments: ({ isEncrypted, ca }) =>
+    ca
+      ? [`--ssl-ca=${ca}`, '--ssl-verify-server-cert']
+      : [...(isEncrypted ? ['--ssl'] : []), '--skip-ssl-verify-server-cert'],
   eventScheduler: (_context, configured) => configured ?? 'off',
   async prepareInstallation(context) {
     await setAsideBinaryLogs(context);
@@ -125,20 +128,21 @@ function acknowledge(isOn: boolean): string {
 }
 
 async function replicateFrom(
-  { parameters }: Context,
+  context: Context,
   sql: SqlClient,
   { address, acknowledges }: Source,
 ): Promise<void> {
-  const { port, replication_user, replication_password, tls_ca } = parameters;
+  const { port, replication_user, replication_password } = context.parameters;
+  const { isEncrypted, ca } = serverProtection(context, address);
   const source = [
     `master_host=${quoted(address)}`,
     `master_port=${port}`,
     `master_user=${quoted(replication_user)}`,
     `master_password=${quoted(replication_password)}`,
     // Set explicitly: MariaDB 11.4 and later verify by default, which fails against older servers during an upgrade.
-    `master_ssl_verify_server_cert=${tls_ca ? 1 : 0}`,
-    `master_ssl_ca=${quoted(tls_ca)}`,
-    ...(tls_ca ? ['master_ssl=1'] : []),
+    `master_ssl_verify_server_cert=${ca ? 1 : 0}`,
+    `master_ssl_ca=${quoted(ca)}`,
+    ...(isEncrypted ? ['master_ssl=1'] : []),
     'master_use_gtid=slave_pos',
     'master_connect_retry=1',
     'master_heartbeat_period=2',

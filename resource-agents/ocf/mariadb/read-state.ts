@@ -41,7 +41,7 @@ select @@global.read_only as is_read_only, @@global.gtid_binlog_state as binlog_
   (select variable_value from information_schema.global_status
     where variable_name = 'RPL_SEMI_SYNC_MASTER_WAIT_SESSIONS') as waiting,
   @@global.gtid_domain_id as domain, ${UNSAFE_COLUMNS.join(', ')},
-  exists (select 1 from mysql.event) as has_events,
+  exists (select 1 from mysql.event) as has_events, coalesce(@@global.ssl_cert, '') as certificate_file,
   (select max(id) from information_schema.processlist where command = 'Slave_IO') as io_thread,
   (select max(id) from information_schema.processlist where command = 'Slave_SQL') as sql_thread;
 show slave status;`;

@@ -2,7 +2,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
 import type { replication } from '@holdfast/agent-sdk';
 import type { Context } from '../../shared/mysql-family/flavor.ts';
-import { isOn, optionValue } from '../../shared/mysql-family/server.ts';
+import { optionValue } from '../../shared/mysql-family/pending-restart.ts';
+import { isOn } from '../../shared/mysql-family/server.ts';
 import { newestOf, positionOf, primaryIdsIn } from './gtid.ts';
 
 /** Reads the GTID state that a server saves beside its binary log at a clean shutdown, and deletes when it starts. */

@@ -118,3 +118,23 @@ function firstKey(text: string): string {
   const keys = text.replace(/#.*|^---/gm, '').split(/[-,]/);
   return keys.map((key) => key.replace(/[^A-Za-z0-9+/=]/g, '')).find((key) => key !== '') ?? '';
 }
+
+/**
+ * Runs cluster commands, and returns undefined if they fail or take too long. The replica set works without the
+ * cluster, so a daemon that is restarting or has no quorum must not fail a monitor or a stop.
+ */
+export async function withCluster<T>(context: Context, use: () => Promise<T>): Promise<T | undefined> {
+  const { promise: timeout, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(
+    () => reject(new Error('timed out waiting for a response')),
+    context.remainingMs / 4,
+  );
+  try {
+    return await Promise.race([timeout, use()]);
+  } catch (error) {
+    context.log('warn', `a request to the cluster failed: ${(error as Error).message}`);
+    return undefined;
+  } finally {
+    clearTimeout(timer);
+  }
+}

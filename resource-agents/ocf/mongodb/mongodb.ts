@@ -1,5 +1,6 @@
 import { defineAgent, ReplicationBoard } from '@holdfast/agent-sdk';
-import { monitor, withCluster } from './monitor.ts';
+import { withCluster } from './connection.ts';
+import { monitor } from './monitor.ts';
 import { PARAMETERS } from './parameters.ts';
 import { startServer, stopServer } from './server.ts';
 import { mongodPath, validateClone, validateConfigFile, validateParameters } from './validate.ts';

@@ -1,12 +1,14 @@
 import { AgentError, type AgentState, ReplicationBoard } from '@holdfast/agent-sdk';
 import { type CopyReport, HOST_DECLINED_CODE } from '@holdfast/model';
+import type { Db } from 'mongodb';
 import { diskFullReason } from '../../shared/database/disk-space.ts';
-import { isSilence, NoResponseError, withServer } from './connection.ts';
+import { isSilence, NoResponseError, withCluster, withServer } from './connection.ts';
 import { markSynchronized, missingFilesReason } from './data-directory.ts';
 import { initiateIfSafe } from './initiate.ts';
 import { InitiationRecord } from './initiation-record.ts';
 import { type MemberReport, nonMemberReport, readMember, UNINITIATED } from './member-report.ts';
 import type { Context } from './parameters.ts';
+import { secureMember } from './secure-replication.ts';
 import { deferralOf, endStart, isRecovering, serverPid, startFailure, startServer } from './server.ts';
 
 /**
@@ -53,6 +55,15 @@ export async function monitor(context: Context): Promise<AgentState> {
     return 'running';
   }
   endStart(context);
+  // A probe also runs in maintenance mode, and must change nothing.
+  if (!context.isProbe) {
+    const member = report;
+    const secure = (admin: Db) => secureMember(context, admin, member, reports);
+    report = {
+      ...member,
+      ...(await withCluster(context, () => withServer(context, context.remainingMs / 4, secure))),
+    };
+  }
   const missing = missingFilesReason(context);
   // A member goes on in its preallocated journal, and fails only when an election makes it write elsewhere.
   const full = diskFullReason(context.parameters.dbpath);
@@ -65,26 +76,6 @@ export async function monitor(context: Context): Promise<AgentState> {
   if (['primary', 'secondary', 'arbiter'].includes(report.replicaSet?.state ?? '')) markSynchronized(context);
   await withCluster(context, () => new InitiationRecord(context).markInitiated());
   return 'running';
-}
-
-/**
- * Runs cluster commands, and returns undefined if they fail or take too long. The replica set works without the
- * cluster, so a daemon that is restarting or has no quorum must not fail a monitor or a stop.
- */
-export async function withCluster<T>(context: Context, use: () => Promise<T>): Promise<T | undefined> {
-  const { promise: timeout, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(
-    () => reject(new Error('timed out waiting for a response')),
-    context.remainingMs / 4,
-  );
-  try {
-    return await Promise.race([timeout, use()]);
-  } catch (error) {
-    context.log('warn', `a request to the cluster failed: ${(error as Error).message}`);
-    return undefined;
-  } finally {
-    clearTimeout(timer);
-  }
 }
 
 /** Returns the time after which the server counts as hung: half the monitor's timeout, leaving time to report. */

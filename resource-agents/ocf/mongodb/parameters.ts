@@ -30,7 +30,7 @@ export const PARAMETERS = {
   tls_certificate: parameter.string({
     text: 'PEM file with the server’s certificate and key',
     longText:
-      'If set, all connections require TLS. The certificate must name the member’s host and be valid for client ' +
+      'If set, all connections require TLS. Otherwise the members use certificates of the agent. The certificate must name the member’s host and be valid for client ' +
       'authentication too, and the key must not be encrypted.',
   }),
   tls_ca: parameter.string({ text: 'CA file; required with tls_certificate' }),

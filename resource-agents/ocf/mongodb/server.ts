@@ -3,11 +3,14 @@ import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { AgentError, identityOfUser, ReplicationBoard, SupervisedProcess } from '@holdfast/agent-sdk';
 import { stopForeignServer } from '../../shared/database/foreign-server.ts';
+import { readPeers } from '../../shared/database/peers.ts';
+import { serverEnvironment } from '../../shared/database/server-environment.ts';
 import { leaveHostProcess } from '../../shared/processes/host-process.ts';
 import { readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
-import { isSilence, NoResponseError, withServer } from './connection.ts';
+import { isSilence, NoResponseError, withCluster, withServer } from './connection.ts';
 import { decideStart, prepareDirectory, type StartDecision } from './data-directory.ts';
 import { type Context, NO_KEYFILE } from './parameters.ts';
+import { tlsArguments } from './secure-replication.ts';
 import { mongodPath } from './validate.ts';
 
 /** Timeout in milliseconds of one ping during a start or stop. */
@@ -61,8 +64,9 @@ export async function startServer(context: Context): Promise<void> {
   const logFile = logOf(context);
   writeRunFile(logStartFile(context), String(statSync(logFile, { throwIfNoEntry: false })?.size ?? 0));
   const server = new SupervisedProcess(context);
-  const command = { command: mongodPath(context), args: serverArguments(context), cwd: '/' };
-  await server.start({ ...command, env: context.environment, logFile, ...identity });
+  const tls = tlsArguments(context, await withCluster(context, () => readPeers(context)));
+  const command = { command: mongodPath(context), args: [...serverArguments(context), ...tls], cwd: '/' };
+  await server.start({ ...command, env: serverEnvironment(context), logFile, ...identity });
   const hasAnswered = await context.waitUntil(
     async () => {
       const error = await ping(context);
@@ -113,19 +117,20 @@ function ping(context: Context): Promise<Error | undefined> {
 }
 
 function serverArguments({ parameters }: Context): string[] {
-  const { config, dbpath, port, listen, replica_set, keyfile, tls_certificate, tls_ca } = parameters;
+  const { config, dbpath, port, listen, replica_set, keyfile } = parameters;
   const addresses = listen.split(',').map((each) => each.trim());
   if (!addresses.some((each) => ['0.0.0.0', '127.0.0.1', 'localhost'].includes(each)))
     addresses.push('127.0.0.1');
-  const tls = ['--tlsMode=requireTLS', `--tlsCertificateKeyFile=${tls_certificate}`, `--tlsCAFile=${tls_ca}`];
   return [
     ...(config === undefined ? [] : [`--config=${config}`]),
     `--dbpath=${dbpath}`,
     `--port=${port}`,
     `--bind_ip=${addresses.join(',')}`,
     `--replSet=${replica_set}`,
-    ...(keyfile === NO_KEYFILE ? [] : [`--keyFile=${keyfile}`]),
-    ...(tls_certificate === undefined ? [] : tls),
+    // The localhost exception would let any local user create the first administrator.
+    ...(keyfile === NO_KEYFILE
+      ? []
+      : [`--keyFile=${keyfile}`, '--setParameter=enableLocalhostAuthBypass=false']),
   ];
 }
 

@@ -6,6 +6,7 @@ import { nameTables } from '../../shared/mysql-family/inexact-tables.ts';
 import { finishSeeding, isSeeding, TRANSFER_MS } from '../../shared/mysql-family/seed-replica.ts';
 import { startServer, stopServer } from '../../shared/mysql-family/server.ts';
 import { quoted, Sql } from '../../shared/mysql-family/sql.ts';
+import { serverProtection } from '../../shared/mysql-family/trusted-servers.ts';
 import { readState } from './read-state.ts';
 import { unblockClone } from './unblock-clone.ts';
 
@@ -55,14 +56,14 @@ async function findUnclonableTables(sql: SqlClient): Promise<string | undefined>
 }
 
 async function copy(context: Context, address: string): Promise<void> {
-  const { port, replication_user, replication_password, tls_ca } = context.parameters;
+  const { port, replication_user, replication_password } = context.parameters;
   const problem = await findUnclonableTables(new Sql(context, address));
   if (problem) throw new AgentError(problem);
   const donor = `${quoted(replication_user)}@${quoted(address)}:${port}`;
   const statements = [
     // A repeated clone must first drop the databases of the previous one.
     context.flavor.statements.allowAdministrator,
-    `set global clone_valid_donor_list=${quoted(`${address}:${port}`)}, global clone_ssl_ca=${quoted(tls_ca)}`,
+    `set global clone_valid_donor_list=${quoted(`${address}:${port}`)}, global clone_ssl_ca=${quoted(serverProtection(context, address).ca)}`,
     `clone instance from ${donor} identified by ${quoted(replication_password)} require ssl`,
   ];
   await new Sql(context).query(statements.join('; '), TRANSFER_MS).catch((error: Error) => {

@@ -5,8 +5,9 @@ import { ArgumentError } from '@holdfast/agent-sdk';
 import { replaceFileSync } from '@holdfast/store/files';
 import { identityOf, isEmpty } from '../../shared/mysql-family/data-directory.ts';
 import type { Context, Flavor } from '../../shared/mysql-family/flavor.ts';
+import { optionValue } from '../../shared/mysql-family/pending-restart.ts';
 import { setAsideBinaryLogs } from '../../shared/mysql-family/rebuild.ts';
-import { optionValue, readVerbatimOptions } from '../../shared/mysql-family/server.ts';
+import { readVerbatimOptions } from '../../shared/mysql-family/server.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
 
 /** Options that cannot be changed after the initialization. */

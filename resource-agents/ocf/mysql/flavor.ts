@@ -1,6 +1,10 @@
+import { X509Certificate } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Context, Flavor, Source, SqlClient } from '../../shared/mysql-family/flavor.ts';
 import { NET_TIMEOUT_SECONDS, SEMI_SYNC_TIMEOUT_MS } from '../../shared/mysql-family/replication-state.ts';
 import { quoted } from '../../shared/mysql-family/sql.ts';
+import { serverProtection } from '../../shared/mysql-family/trusted-servers.ts';
 import { seeding } from './clone.ts';
 import { prepareInstallation, rejectForeignData } from './data-directory.ts';
 import { countMissing } from './gtid-set.ts';
@@ -61,7 +65,9 @@ export const MYSQL: Flavor<MysqlState> = {
   seeding,
 
   // `caching_sha2_password` needs TLS, for which the server creates a certificate by default.
-  tlsArguments: (ca) => (ca ? [`--ssl-ca=${ca}`, '--ssl-mode=VERIFY_IDENTITY'] : ['--ssl-mode=REQUIRED']),
+  tlsArguments: ({ ca }) => (ca ? [`--ssl-ca=${ca}`, '--ssl-mode=VERIFY_IDENTITY'] : ['--ssl-mode=REQUIRED']),
+  hasStoredCertificate,
+  defaultCa: ({ parameters }) => [join(parameters.datadir, 'ca.pem')].find(existsSync),
   prepareInstallation,
   requiredOptions: () => [
     ...PLUGINS.map((name) => `--plugin-load-add=${name}.so`),
@@ -120,6 +126,17 @@ export const MYSQL: Flavor<MysqlState> = {
   }),
 };
 
+/** The certificate that the server has made for itself names no address, and expires after ten years. */
+function hasStoredCertificate(context: Context): boolean {
+  if (persistedValue(context, 'ssl_cert') !== undefined) return true;
+  const path = join(context.parameters.datadir, 'server-cert.pem');
+  try {
+    return !new X509Certificate(readFileSync(path)).subject.includes('_Auto_Generated_');
+  } catch {
+    return false;
+  }
+}
+
 function waitForReplicas(isOn: boolean): string {
   const steps = [
     `${SET_TIMEOUT}=${SEMI_SYNC_TIMEOUT_MS}`,
@@ -150,7 +167,8 @@ async function replicateFrom(
   sql: SqlClient,
   { address, acknowledges }: Source,
 ): Promise<void> {
-  const { port, replication_user, replication_password, tls_ca } = context.parameters;
+  const { port, replication_user, replication_password } = context.parameters;
+  const { ca } = serverProtection(context, address);
   const delay = await stopReceiving(context, sql);
   const source = [
     `source_host=${quoted(address)}`,
@@ -158,8 +176,8 @@ async function replicateFrom(
     `source_user=${quoted(replication_user)}`,
     `source_password=${quoted(replication_password)}`,
     'source_ssl=1',
-    `source_ssl_verify_server_cert=${tls_ca ? 1 : 0}`,
-    `source_ssl_ca=${quoted(tls_ca)}`,
+    `source_ssl_verify_server_cert=${ca ? 1 : 0}`,
+    `source_ssl_ca=${quoted(ca)}`,
     'source_auto_position=1',
     'source_connect_retry=1',
     // Without a limit. MySQL 8.4 gives up after 10 attempts by default.

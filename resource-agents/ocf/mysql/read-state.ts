@@ -38,7 +38,7 @@ select @@global.read_only as is_read_only, @@global.server_uuid as uuid,
       or variable_name in ('replica_skip_errors', 'sync_binlog', 'innodb_flush_log_at_trx_commit')
     union all select * from performance_schema.global_status where variable_name like 'rpl_semi_sync%'
   ) as variables) as variables,
-  exists (select 1 from information_schema.events) as has_events,
+  exists (select 1 from information_schema.events) as has_events, coalesce(@@global.ssl_cert, '') as certificate_file,
   (select max(thread_id) from (
     select channel_name, thread_id from performance_schema.replication_applier_status_by_coordinator
     union all select channel_name, thread_id from performance_schema.replication_applier_status_by_worker

@@ -40,7 +40,7 @@ import {
   walPastFork,
 } from './lost-wal.ts';
 import { isStartedAtBoot, isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
-import { type Context, PARAMETERS } from './parameters.ts';
+import { type Context, isManaged, PARAMETERS } from './parameters.ts';
 import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-standby.ts';
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
 import { recoverySettings, unfinishedRecoveryReason } from './recovery-target.ts';
@@ -59,9 +59,10 @@ import {
   UnrewindableError,
   wasShutDownCleanly,
 } from './rewind.ts';
+import { announcePeer, maintainTls, notePeers } from './secure-replication.ts';
 import { damageInLog, endOfServerLog } from './server-log.ts';
 import { becomeStandby, isStandby, readServerStatus } from './server-status.ts';
-import { applyShared, isManaged, writePassword } from './shared-configuration.ts';
+import { applyShared, writePassword } from './shared-configuration.ts';
 import { answersQueries, logOf, startServer } from './start-server.ts';
 import { clearWaiting, offerStoppedPrimary } from './stopped-primary.ts';
 import { finishArchiving } from './wal-archive.ts';
@@ -186,6 +187,7 @@ export async function bringUp(first: Context, need: Repair): Promise<void> {
   // The monitors report a server that refuses the agent.
   const facts = await readServerStatus(context).catch(() => undefined);
   if (facts) await applyShared(context, true);
+  if (facts) await maintainTls(context, facts).catch(({ message }: Error) => context.log('warn', message));
   await refreshNeverPromoted(context);
   if (facts) await reconcileStandby(context, await readClusterView(context), facts);
 }
@@ -230,7 +232,12 @@ async function nextStep(
   const dropped = dropHalfRewound(context);
   if (dropped) await noteInHistory(context, `moved the partly rewound data directory to ${dropped}`);
   if (isManaged(context)) await takeOverHost(context, view);
-  if (directoryState(pgdata) !== 'database') return fillDirectory(context, view);
+  const hasDatabase = directoryState(pgdata) === 'database';
+  // A full disk must not keep the server from starting with its present rules.
+  await (hasDatabase ? notePeers : announcePeer)(context, view).catch(({ message }: Error) =>
+    context.log('warn', message),
+  );
+  if (!hasDatabase) return fillDirectory(context, view);
   const obstacle = await startObstacle(context, view);
   if (obstacle !== undefined) {
     // A server that was started by hand must not stay a second primary.
@@ -248,6 +255,8 @@ async function nextStep(
     if (!primary?.position) return waiting('another instance was promoted but is not responding');
     const diverged = await divergedWal(context, view);
     if (diverged?.isUnexplained) return waiting(LOST_COMMITS);
+    const refusal = await admissionProblem(context, connectionTo(context, view, primary.node));
+    if (refusal !== undefined) return waiting(refusal, ROLE_WAIT_MS);
     const due = repair ?? { damage: 'diverged', mustChange: false };
     await rejoinPrimary(context, view, primary.node, { ...due, diverged });
     return { kind: 'again' };
@@ -287,13 +296,17 @@ async function fillDirectory(context: Context, view: ClusterView): Promise<Step>
     await noteInHistory(context, `moved the unfinished data directory to ${setAside(pgdata)}`);
   }
   const connection = connectionTo(context, view, primary.node);
-  // The primary's first monitor creates the role.
-  const refusal = isManaged(context) ? await replicationError(context, connection) : undefined;
+  const refusal = await admissionProblem(context, connection);
   if (refusal !== undefined) return waiting(refusal, ROLE_WAIT_MS);
   await board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
   await createReplica(context, connection);
   markAsStandby(context);
   return { kind: 'again' };
+}
+
+/** A refusal is no failure where the primary's monitor creates the role and admits the nodes. */
+async function admissionProblem(context: Context, connection: string): Promise<string | undefined> {
+  return isManaged(context) ? replicationError(context, connection) : undefined;
 }
 
 /** Returns why the data must be neither started nor changed until an operator has acted. */

@@ -2,6 +2,7 @@ import { ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { neverPromotedOf } from '../../shared/database/never-promoted.ts';
+import { type Peers, readPeers } from '../../shared/database/peers.ts';
 import { versionOf } from '../../shared/database/server-programs.ts';
 import { readDuty } from './archive-duty.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
@@ -50,6 +51,12 @@ const SIGNIFICANT_FIELDS = [
 /** TCP keepalives in seconds. A dead node does not close its connections, so a base backup would hang. */
 const KEEPALIVES = { keepalives_idle: '10', keepalives_interval: '5', keepalives_count: '4' } as const;
 
+/** What a connection demands of a server that offers it. GSSAPI encryption would take the place of TLS. */
+const DEMANDS = {
+  encrypted: { sslmode: 'require' },
+  verified: { sslmode: 'require', gssencmode: 'disable', channel_binding: 'require' },
+} as const;
+
 /** The replication record and the reports of all instances of the database, as seen from one node. */
 export interface ClusterView {
   readonly board: ReplicationBoard;
@@ -61,18 +68,24 @@ export interface ClusterView {
   readonly reports: readonly replication.CopyReport[];
   /** The report of the primary, if it is on another node and is the one that the cluster promoted, with its data. */
   readonly primary: replication.CopyReport | undefined;
+  readonly peers: Peers;
 }
 
 /** Reads the replication record and all reports. @throws AgentError if the cluster is unavailable */
 export async function readClusterView(context: Context): Promise<ClusterView> {
   const board = new ReplicationBoard(context);
-  const [node, known, all] = await Promise.all([ownNode(context), board.readRecord(), board.reports()]);
+  const [node, known, all, peers] = await Promise.all([
+    ownNode(context),
+    board.readRecord(),
+    board.reports(),
+    readPeers(context),
+  ]);
   const record = known ?? (await adoptRecord(context, board));
   const reports = all.filter((each) => each.node !== node);
   // The report of a running primary may be older than the position that it has recorded, which it checks itself.
   const shared = record && { ...record, alone: {} };
   const primary = reports.find((each) => each.role === 'primary' && isRecordedPrimary(shared, each));
-  return { board, node, record, own: all.find((each) => each.node === node), reports, primary };
+  return { board, node, record, own: all.find((each) => each.node === node), reports, primary, peers };
 }
 
 /** Takes over the record that a deleted resource has left for the local database, if there is one. */
@@ -209,11 +222,23 @@ export function nodeOfStandby(context: Context, name: string): string | undefine
 }
 
 /** Builds the connection string for another node, from its reported address or else the local port. */
-export function connectionTo(context: Context, { node: own, reports }: ClusterView, node: string): string {
+export function connectionTo(
+  context: Context,
+  { node: own, reports, peers }: ClusterView,
+  node: string,
+): string {
   const { replication_user: user, conninfo } = context.parameters;
   const reportedAddress = reports.find((each) => each.node === node)?.address;
   const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(reportedAddress ?? addressOf(context, node)) ?? [];
-  const keywords = { host, port, user, application_name: standbyName(context, own), ...KEEPALIVES };
+  const tls = /\b(sslmode|channel_binding)\b/.test(conninfo) ? undefined : peers.get(node)?.tls;
+  const keywords = {
+    host,
+    port,
+    user,
+    application_name: standbyName(context, own),
+    ...KEEPALIVES,
+    ...(tls && DEMANDS[tls]),
+  };
   const quoted = Object.entries(keywords).map(
     ([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`,
   );

@@ -6,6 +6,7 @@ import { AUTO_CONF } from './auto-conf.ts';
 import { mainFile, settingsIn } from './configuration-files.ts';
 import type { Context } from './parameters.ts';
 import { sha256 } from './roles.ts';
+import { ownSettings } from './secure-replication.ts';
 import { readServerStatus, type ServerStatus } from './server-status.ts';
 import { isReservedSetting } from './setting-checks.ts';
 import { isMemberSlot } from './slot-names.ts';
@@ -89,9 +90,11 @@ function clientSlots({ recovery, slots }: ServerStatus): LocalData[] {
 
 /** Returns the settings of ALTER SYSTEM. On a primary, one that only repeats postgresql.conf is none to lose. */
 function alteredSettings(context: Context, { recovery, slots }: ServerStatus): LocalData[] {
+  const forTls = ownSettings(context);
   const isAgents = ([name, value]: readonly [string, string]) =>
     isReservedSetting(name) ||
     NOT_OF_A_PRIMARY.test(name) ||
+    forTls.includes(name) ||
     (name === 'max_slot_wal_keep_size' && value === slots.ownLimit) ||
     (name === 'synchronized_standby_slots' && value.split(',').every(isMemberSlot));
   const altered = [...new Map(settingsIn(join(context.parameters.pgdata, AUTO_CONF)))].filter(

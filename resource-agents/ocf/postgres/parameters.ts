@@ -61,7 +61,7 @@ export const PARAMETERS = {
     text: 'Replication addresses of the nodes',
     longText:
       'Address at which standbys reach each node, such as "n1=10.0.0.1 n2=10.0.0.2". Default: the node names, ' +
-      'which must then be resolvable.',
+      'which must then be resolvable. Further addresses of a node are ones from which it connects, as behind NAT.',
     default: '',
     reloadable: true,
   }),
@@ -101,7 +101,8 @@ export const PARAMETERS = {
   conninfo: parameter.string({
     text: 'Additional connection parameters for standbys',
     longText:
-      'Additional connection parameters for standbys, such as "sslmode=verify-full connect_timeout=5". Do not ' +
+      'Additional connection parameters for standbys, such as "sslmode=verify-full connect_timeout=5". With sslmode ' +
+      'or channel_binding, the agent sets neither. Do not ' +
       'include a password, because every user on the node could see it; put it in .pgpass.',
     default: 'connect_timeout=5',
     reloadable: true,
@@ -141,7 +142,18 @@ export async function ownNode(context: Context): Promise<string> {
 }
 
 /** Returns the address at which other nodes reach a node. */
-export function hostOf({ parameters }: Context, node: string): string {
+export function hostOf(context: Context, node: string): string {
+  return hostsOf(context, node)[0] ?? node;
+}
+
+/** Returns the entries of the parameter `hosts` for a node. */
+export function hostsOf({ parameters }: Context, node: string): string[] {
   const pairs = parameters.hosts.split(/[\s,;]+/).map((pair) => /^([^=:]+)[=:](.+)$/.exec(pair));
-  return pairs.find((pair) => pair?.[1] === node)?.[2] ?? node;
+  return pairs.flatMap((pair) => (pair?.[1] === node && pair[2]) || []);
+}
+
+/** Returns true if the agent maintains the replication role, its password and its access rules. */
+export function isManaged({ parameters }: Context): boolean {
+  // The superuser must not get a password with which it could log in from anywhere.
+  return Boolean(parameters.replication_password) && parameters.replication_user !== parameters.user;
 }

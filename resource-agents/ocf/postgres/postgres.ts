@@ -10,6 +10,7 @@ import {
 } from '@holdfast/agent-sdk';
 import { refreshNeverPromoted } from '../../shared/database/never-promoted.ts';
 import { directoryState } from '../../shared/database/new-database.ts';
+import { readPeers } from '../../shared/database/peers.ts';
 import { obstaclesTo } from '../../shared/database/rehearsal.ts';
 import { identityOf, programDirectory } from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
@@ -27,7 +28,7 @@ import { readControl, shutdownId } from './data-files.ts';
 import { IdleServer } from './idle-server.ts';
 import { hazardsOf, inspect } from './inspect.ts';
 import { mayHaveLocalData } from './local-data.ts';
-import { type Context, PARAMETERS } from './parameters.ts';
+import { type Context, ownNode, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
 import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
@@ -35,6 +36,7 @@ import { recoverySettings } from './recovery-target.ts';
 import { rehearseIfDue } from './rehearsal-facts.ts';
 import { honorReinitRequest } from './reinit.ts';
 import { ensureReplicationRole } from './roles.ts';
+import { announcePeer, maintainTls, notePeers } from './secure-replication.ts';
 import { becomeStandby, isStandby, readServerStatus, refusalIn, type ServerStatus } from './server-status.ts';
 import { setup } from './setup.ts';
 import { applyShared } from './shared-configuration.ts';
@@ -124,6 +126,9 @@ export const postgres = defineAgent({
 
   async start(context) {
     await honorReinitRequest(context);
+    await bestEffort(context, async () => {
+      await announcePeer(context, { node: await ownNode(context), peers: await readPeers(context) });
+    });
     // Report before the action ends, because a promotion may follow at once.
     if (directoryState(context.parameters.pgdata) === 'database')
       await bestEffort(context, () =>
@@ -229,7 +234,10 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | string>
 async function reconcile(context: Context, found: ServerStatus, idle: IdleServer): Promise<void> {
   const view = await readClusterView(context);
   // Without a primary, a promotion is waiting for this monitor's report.
-  const hasWritten = (!found.recovery || view.primary) && (await applyShared(context, true));
+  const hasTime = !found.recovery || view.primary !== undefined;
+  if (hasTime) await bestEffort(context, () => notePeers(context, view, found));
+  const hasWritten = hasTime && (await applyShared(context, true));
+  if (hasTime) await bestEffort(context, () => maintainTls(context, found));
   // `db restart` orders its steps by the pending settings in the next report.
   const { restartSettings } = hasWritten ? await readServerStatus(context).catch(() => found) : found;
   const facts = { ...found, restartSettings };

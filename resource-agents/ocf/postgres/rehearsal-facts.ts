@@ -24,15 +24,17 @@ import { examinePeers, peersOf } from './peer-connections.ts';
 import { missingRewindPrivileges, replicationError, tablespacesOfPrimary } from './remote-primary.ts';
 import { sha256 } from './roles.ts';
 import { monitorQuery, type ServerStatus } from './server-status.ts';
+import { text } from './sql-quoting.ts';
 import { tablespaceLocations, tablespaceProblem } from './tablespaces.ts';
 
 const NOT_COPIED = /^(pg_wal|pg_replslot|pgsql_tmp.*)$/;
 /** The pauses between two examinations of this node, and of its connections to the others, while nothing changes. */
 const STEADY_SECONDS = { local: 50, peers: 80, backup: 60 };
 /** A digest of the rules that admit clients over TCP. Those for replication are tested with real connections. */
-const ACCESS_RULES = `select left(encode(sha256(convert_to(coalesce(string_agg(
+const accessRulesQuery = (replicator: string) => `select left(encode(sha256(convert_to(coalesce(string_agg(
     row(type, database, user_name, address, netmask, auth_method)::text, ' ' order by line_number), ''), 'UTF8')), 'hex'), 8)
-  from pg_hba_file_rules where type <> 'local' and database <> '{replication}'`;
+  from pg_hba_file_rules where type <> 'local' and database <> '{replication}'
+    and (user_name <> array[${text(replicator)}] or address = 'all')`;
 
 /** A repair must wait for something that happens on another node. The data is unchanged. */
 export class PostponedError extends AgentError {}
@@ -125,8 +127,9 @@ async function sourceProblem(context: Context, connection: string): Promise<stri
 async function examine(context: Context, status: ServerStatus | undefined): Promise<RehearsalFacts> {
   try {
     const privileges =
-      status && (await missingRewindPrivileges(context, (text) => monitorQuery(context, text)));
-    const accessRules = status && (await monitorQuery(context, ACCESS_RULES));
+      status && (await missingRewindPrivileges(context, (sql) => monitorQuery(context, sql)));
+    const accessRules =
+      status && (await monitorQuery(context, accessRulesQuery(context.parameters.replication_user)));
     const programs = ['pg_rewind', 'pg_waldump'].map((name) =>
       missingProgram(programDirectory(context), name),
     );

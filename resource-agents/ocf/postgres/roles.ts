@@ -7,10 +7,9 @@ import { replaceFileSync } from '@holdfast/store/files';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { baselineStatement, carryOverStatements, secondLogin } from './login-settings.ts';
-import type { Context } from './parameters.ts';
+import { type Context, isManaged } from './parameters.ts';
 import { REWIND_FUNCTIONS } from './remote-primary.ts';
 import { endpointArguments, localEndpoint, query, type ServerStatus } from './server-status.ts';
-import { isManaged } from './shared-configuration.ts';
 import { name, text } from './sql-quoting.ts';
 
 /** PostgreSQL's own number of SCRAM iterations. */

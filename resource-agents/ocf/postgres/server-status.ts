@@ -95,6 +95,13 @@ export interface ServerStatus extends Durability {
   readonly isReadOnly: boolean;
   /** `update_process_title`. */
   readonly hasTitles: boolean;
+  readonly tls: {
+    readonly isOn: boolean;
+    /** Whether the server supports TLS, and no setting concerns it. */
+    readonly isUnconfigured: boolean;
+    /** The kinds of rules that a standby could meet. Null if their file has changed since the last reload. */
+    readonly rules: readonly { type: string; users: string[]; method: string }[] | null;
+  };
 }
 
 const STATUS_QUERY = `with files as materialized (select lower(name) as name, setting, error, seqno, sourcefile
@@ -131,6 +138,13 @@ select json_build_object(
     and not exists (select from pg_db_role_setting, unnest(setconfig) item
       where item like 'default_transaction_read_only=%'),
   'hasTitles', current_setting('update_process_title')::boolean,
+  'tls', json_build_object('isOn', current_setting('ssl')::boolean,
+    'isUnconfigured', current_setting('ssl_library') <> ''
+      and not exists (select from pg_settings where name like 'ssl%' and source <> 'default')
+      and not exists (select from files where name like 'ssl%'),
+    'rules', case when (pg_stat_file(current_setting('hba_file'), true)).modification <= pg_conf_load_time() then
+      (select coalesce(jsonb_agg(distinct jsonb_build_object('type', type, 'users', user_name, 'method', auth_method)), '[]')
+        from pg_hba_file_rules where type <> 'local' and database && '{all,replication,postgres}') end),
   'sessions', (select json_build_object('all', count(*), 'open', count(xact_start),
     'oldestSeconds', round(extract(epoch from now() - min(xact_start)))) from pg_stat_activity
     where backend_type = 'client backend' and application_name <> '${APPLICATION_NAME}'),

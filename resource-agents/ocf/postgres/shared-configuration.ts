@@ -1,14 +1,17 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { parseSharedSetting, resourceIdOf, sharedEntriesIn, sharedSettingsIn } from '@holdfast/model';
+import { admittedAddresses, rememberedPeers } from '../../shared/database/peers.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { writeRunFile } from '../../shared/processes/run-files.ts';
 import { postmasterPid, signalAll } from '../../shared/processes/server-processes.ts';
 import { AUTO_CONF } from './auto-conf.ts';
 import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { ManagedSection } from './managed-section.ts';
-import type { Context } from './parameters.ts';
+import { type Context, isManaged } from './parameters.ts';
+import { ownSettings } from './secure-replication.ts';
 import { query } from './server-status.ts';
 import { settingsProblem } from './setting-checks.ts';
 
@@ -18,16 +21,13 @@ import { settingsProblem } from './setting-checks.ts';
  */
 
 const LISTEN = "listen_addresses = '*'";
+const AGENT_RULE =
+  /^(local all ".*" peer|host (replication|postgres) ".*" \S+ scram-sha-256|host all ".*" all reject)$/;
 const RULE_ERROR = `select line_number || ' ' || coalesce(error, 'invalid rule') from pg_hba_file_rules
   where error is not null or type is null order by line_number limit 1`;
 
 /** A cache: the monitors of one process need not look the home directory up again. */
 const homes = new Map<number, string>();
-
-export function isManaged({ parameters }: Context): boolean {
-  // The superuser must not get a password with which it could log in from anywhere.
-  return Boolean(parameters.replication_password) && parameters.replication_user !== parameters.user;
-}
 
 /**
  * Brings the files up to date, and reloads a running server. What is refused appears in `sharedWarnings`.
@@ -83,9 +83,10 @@ export function sharedWarnings(context: Context): string[] {
 
 function overrideWarnings(context: Context): string[] {
   const local = new Map(settingsIn(join(context.parameters.pgdata, AUTO_CONF)));
-  // The agent itself removes its limit for slots once it sees another.
+  // The agent itself removes its limit for slots and its certificate once it sees others.
+  const yielding = ['max_slot_wal_keep_size', ...ownSettings(context)];
   return [...settingsOf(context)]
-    .filter(([name, value]) => name !== 'max_slot_wal_keep_size' && (local.get(name) ?? value) !== value)
+    .filter(([name, value]) => !yielding.includes(name) && (local.get(name) ?? value) !== value)
     .map(
       ([name]) => `${AUTO_CONF} overrides the shared setting ${name}: run ALTER SYSTEM RESET ${name} there`,
     );
@@ -105,8 +106,8 @@ async function writeFiles(context: Context, answers: boolean): Promise<string[]>
   }
   // A power failure has interrupted a trial.
   if (existsSync(backupOf(hba))) restoreRules(hba);
-  const own = agentRules(context);
-  const accepted = [...own, ...hba.lines.slice(own.length)];
+  const firstShared = hba.lines.findIndex((each) => !AGENT_RULE.test(each));
+  const accepted = [...agentRules(context), ...(firstShared < 0 ? [] : hba.lines.slice(firstShared))];
   if (!hba.has(accepted)) hba.write(accepted);
   const problem = answers && !hba.has(rulesOf(context)) ? await tryRules(context, hba, true) : undefined;
   if (problem !== undefined) problems.push(`the shared access rules are not applied: ${problem}`);
@@ -153,11 +154,19 @@ function settingLines(context: Context): string[] {
 }
 
 /** These come first, so that no other rule can lock out the agent or a replica. */
-function agentRules({ parameters: { user, replication_user: replicator } }: Context): string[] {
+function agentRules({ parameters: { pgdata, user, replication_user: replicator } }: Context): string[] {
+  const nodes = admittedAddresses(rememberedPeers(pgdata))?.map(
+    (each) => `${each}/${isIPv6(each) ? 128 : 32}`,
+  );
   return [
     `local all "${user}" peer`,
-    `host replication "${replicator}" all scram-sha-256`,
-    `host postgres "${replicator}" all scram-sha-256`,
+    ...(nodes ? ['samehost', ...nodes] : ['all']).flatMap((address) =>
+      ['replication', 'postgres'].map(
+        (database) => `host ${database} "${replicator}" ${address} scram-sha-256`,
+      ),
+    ),
+    // The role can read every file of the server, so a rule for all clients must not admit it.
+    ...(nodes ? [`host all "${replicator}" all reject`] : []),
   ];
 }
 

@@ -6,6 +6,7 @@ import { allGroups, lastLine, runAsServerUser } from '../../shared/database/serv
 import { removeStaleLocks } from '../../shared/processes/server-processes.ts';
 import { raisedSettings } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
+import { prepareCertificate } from './secure-replication.ts';
 import { configErrorIn } from './server-log.ts';
 import { isStandby, readServerStatus, refusalIn } from './server-status.ts';
 import { applyShared } from './shared-configuration.ts';
@@ -20,6 +21,7 @@ const STARTING = /the database system is|No such file|Connection refused/;
 export async function startServer(context: Context, overrides: readonly string[] = []): Promise<void> {
   const { pgdata, options } = context.parameters;
   removeStaleLocks(pgdata, pgdata, 0);
+  prepareCertificate(context);
   await applyShared(context, false);
   await configuredValue(context, 'port');
   const settings = fileArguments(context);

@@ -10,6 +10,7 @@ import {
   type Parameter,
 } from '@holdfast/agent-sdk';
 import { isExecutable } from '@holdfast/executor/host';
+import { serverEnvironment } from './server-environment.ts';
 
 /** Locations of each version's binaries in the Debian, PGDG Red Hat, SUSE and Alpine packages. */
 const BINARY_LOCATIONS = [
@@ -36,7 +37,11 @@ export async function runAsServerUser(
 ): Promise<CommandResult> {
   const identity = await identityOf(context);
   // Unset HOME, which is root's: since version 15, libpq looks there for .pgpass and certificates.
-  const env = { ...(identity.uid === undefined ? {} : { HOME: undefined }), ...more.env };
+  const env = {
+    ...serverEnvironment(context),
+    ...(identity.uid === undefined ? {} : { HOME: undefined }),
+    ...more.env,
+  };
   const options = { ...identity, ...more, env, cwd: '/', timeoutMs };
   return context.run(join(programDirectory(context), program), args, options);
 }

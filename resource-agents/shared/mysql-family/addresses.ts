@@ -1,10 +1,16 @@
 import { networkInterfaces } from 'node:os';
 import { AgentError } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
+import {
+  attributeOfNodes,
+  type Peer,
+  type Peers,
+  publishPeer,
+  readPeers,
+  sourceAddresses,
+} from '../database/peers.ts';
 import type { Context } from './flavor.ts';
-
-/** Exit codes of `attrd_updater` for an attribute that no node has. */
-const NOT_FOUND_CODES = [78, 105];
+import { noteServers } from './trusted-servers.ts';
 
 /** Returns this node's address on the replication network. @throws AgentError if none matches `address` */
 export function ownAddress({ parameters: { address: prefix } }: Context): string {
@@ -19,6 +25,7 @@ export class Addresses {
   readonly #context: Context;
   readonly #name: string;
   #known: ReadonlyMap<string, string> | undefined;
+  #peers: Peers = new Map();
 
   constructor(context: Context) {
     this.#context = context;
@@ -29,6 +36,7 @@ export class Addresses {
   async publish(): Promise<void> {
     const args = ['--name', this.#name, '--update', ownAddress(this.#context), '--private'];
     await this.#context.runChecked('attrd_updater', args);
+    this.#known = undefined;
   }
 
   /** Returns a node's address, or undefined if it has not published one. */
@@ -48,16 +56,29 @@ export class Addresses {
     return [...(await this.#all())].find(([, each]) => each === address)?.[0];
   }
 
+  /** Publishes this node's entry, and returns those of all nodes. @throws AgentError */
+  async announce(tls?: Pick<Peer, 'tls' | 'certificate'>): Promise<Peers> {
+    const context = this.#context;
+    await this.#all();
+    const sources = [...sourceAddresses(), ownAddress(context)];
+    this.#peers = await publishPeer(context, this.#peers, {
+      ...this.#peers.get(context.nodeName ?? ''),
+      ...tls,
+      sources,
+    });
+    return this.#peers;
+  }
+
+  /** Every connection to another server follows this, and so knows that server's present certificate. */
   async #all(): Promise<ReadonlyMap<string, string>> {
     if (this.#known) return this.#known;
-    // Unset this variable, or `attrd_updater` returns only the local node's value, even with `--all`.
-    const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
-    const query = ['--name', this.#name, '--query', '--all'];
-    const { code, stdout } = await this.#context.run('attrd_updater', query, { env });
-    if (code !== 0 && !NOT_FOUND_CODES.includes(code))
-      throw new AgentError(`cannot query the replication addresses: attrd_updater exited with code ${code}`);
-    const matches = [...stdout.matchAll(/host="([^"]*)" value="([^"]+)"/g)];
-    this.#known = new Map(matches.map(([, node = '', address = '']) => [node, address]));
-    return this.#known;
+    const [known, peers] = await Promise.all([
+      attributeOfNodes(this.#context, this.#name),
+      readPeers(this.#context),
+    ]);
+    noteServers(this.#context, known, peers);
+    this.#known = known;
+    this.#peers = peers;
+    return known;
   }
 }

@@ -3,6 +3,7 @@ import type { Context, SqlClient } from './flavor.ts';
 import { readReplicationState, reconnect } from './replication-state.ts';
 import type { ReplicationState } from './server-state.ts';
 import { Sql } from './sql.ts';
+import { serverProtection } from './trusted-servers.ts';
 
 /** Milliseconds that one monitor waits for a replica to receive all of the primary's transactions. */
 const RECEIVE_MS = 2000;
@@ -34,15 +35,17 @@ export async function ensureReplicating(
   // If one replication thread still keeps the completeness proof valid, record it again to cover both threads.
   if (hasProof(context, state)) recordProof(context, state);
   const { upstream } = state;
+  const { isEncrypted, ca } = serverProtection(context, source);
   const isDenied = upstream?.error === DENIED_ERROR && !upstream.isConnected;
+  const isOutdated = isDenied || upstream?.ca !== ca || (isEncrypted && !upstream.isEncrypted);
   const isDrained = hasProof(context, state) && !upstream?.isReceiving && state.unapplied === 0n;
   if (isDrained && mayAcknowledge) await followWithProof(context, sql, source);
   else if (upstream?.address !== source)
     await context.flavor.replicateFrom(context, sql, { address: source, acknowledges: false });
   else if (!upstream.isApplying) await resumeApplying(context, sql, target);
-  else if (isDenied) await restartReplication(context, sql, target);
+  else if (isOutdated) await restartReplication(context, sql, target);
   else if (!upstream.isReceiving) await reconnect(sql, false);
-  if (isDenied || upstream?.address !== source || !upstream.isApplying || !upstream.isReceiving)
+  if (isOutdated || upstream?.address !== source || !upstream.isApplying || !upstream.isReceiving)
     state = await readReplicationState(sql);
   if (!state.upstream?.isApplying) return state;
   if (!hasProof(context, state)) state = await proveComplete(context, sql, source);

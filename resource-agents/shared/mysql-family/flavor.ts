@@ -4,6 +4,7 @@ import type { AgentContext, ReplicationBoard, replication } from '@holdfast/agen
 import type { LocalData } from '@holdfast/model';
 import type { PARAMETERS } from './parameters.ts';
 import type { ReplicationState } from './server-state.ts';
+import type { Protection } from './trusted-servers.ts';
 
 type DataPosition = replication.DataPosition;
 type ReplicationRecord = replication.ReplicationRecord;
@@ -63,8 +64,12 @@ export interface Flavor<State extends ReplicationState = ReplicationState> {
   readonly statements: Statements;
   readonly seeding: Seeding;
 
-  /** Returns the client's options for a remote server. @param ca the parameter `tls_ca` */
-  tlsArguments(ca: string): string[];
+  /** Returns the client's options for a remote server. */
+  tlsArguments(protection: Protection): string[];
+  /** Returns true if the DBA has given the server a certificate other than by an option. */
+  hasStoredCertificate?(context: Context): boolean;
+  /** Returns the CA for clients' certificates that the server uses only if no option concerns TLS. */
+  defaultCa?(context: Context): string | undefined;
   /** Returns the command that initializes the empty data directory, and a `script` to delete afterwards. */
   prepareInstallation(context: Context): Promise<{ program: string; args: string[]; script?: string }>;
   /** Returns the server options that replication depends on, given those of the configuration file. */

@@ -9,9 +9,10 @@ import { isEmpty } from './data-directory.ts';
 import { configuredFilters } from './filters.ts';
 import type { Context } from './flavor.ts';
 import { missingFilesReason } from './missing-files.ts';
+import { optionValue } from './pending-restart.ts';
 import { hostFacts, serverFacts, serverNotes } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
-import { optionValue, readVerbatimOptions, serverOn } from './server.ts';
+import { readVerbatimOptions, serverOn } from './server.ts';
 import { Sql } from './sql.ts';
 import { rememberVolumes, volumesOf } from './volumes.ts';
 

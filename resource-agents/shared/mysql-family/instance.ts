@@ -45,7 +45,7 @@ import { missingFilesReason } from './missing-files.ts';
 import { findOutsideReplicas, outsideReplicaReason } from './outside-replicas.ts';
 import { canRebuild, discardData, needsRebuild, rebuildMarker, recordLoss, resetData } from './rebuild.ts';
 import { drainRelayLog, hasLostPosition, isDraining, readReplicationState } from './replication-state.ts';
-import { updateUser } from './replication-user.ts';
+import { admitPeers } from './replication-user.ts';
 import { mirrorEvents } from './scheduled-events.ts';
 import { cancelSeeding, continueSeeding, isSeededInTerm, isSeeding, seedingFailure } from './seed-replica.ts';
 import { countFollowing, reconcileSemiSync } from './semi-sync.ts';
@@ -65,6 +65,7 @@ import {
 } from './server.ts';
 import { describeServer } from './server-report.ts';
 import type { ReplicationState } from './server-state.ts';
+import { offeredTls } from './server-tls.ts';
 import { applyRelayLog, clientSessions } from './sessions.ts';
 import { AnsweredError, RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 import { findStartObstacle } from './start-obstacle.ts';
@@ -223,6 +224,8 @@ export class Instance {
   async start(): Promise<void> {
     finishSetAside(this.#context.parameters.datadir);
     await checkBeforeStart(this.#context, this.board);
+    // The other servers then admit this node while its own starts.
+    await this.#bestEffort(async () => void (await this.addresses.announce()));
     if (await this.board.takeReinitRequest(() => this.#canRebuild()))
       await discardData(this.#context, this.board);
     if (!(await this.#canReplicaTakeOver())) return this.#bringUp();
@@ -238,9 +241,7 @@ export class Instance {
   /** Applies a new password. A failure would restart the server, so the monitors retry and report it instead. */
   async reload(): Promise<void> {
     if (isEmpty(this.#context) || isStartDeferred(this.#context)) return;
-    await this.#bestEffort(async () =>
-      updateUser(this.#context, this.sql, (await readReplicationState(this.sql)).isWritable),
-    );
+    await this.#bestEffort(async () => admitPeers(this.#context, this, await readReplicationState(this.sql)));
   }
 
   /** Follows a new primary at once, because its commits would otherwise wait for this replica's next monitor. */
@@ -354,6 +355,7 @@ export class Instance {
     const state = await readReplicationState(this.sql);
     if (!isEmpty(context) && !(await context.flavor.prepareData(context, this, state))) return;
     await this.addresses.publish();
+    await this.addresses.announce(offeredTls(context, state));
     const source = await this.#primaryAddress();
     await consumeSavedProof(context, this.sql, { state, hasPrimary: source !== undefined });
     // If the data directory is empty, a requested rebuild has already moved the data aside, so clear the request.

@@ -5,7 +5,7 @@ import { replaceFileSync } from '@holdfast/store/files';
 import { FOREIGN_ENTRIES } from '../database/set-aside.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import { claimLogs } from './log-owner.ts';
-import { optionValue } from './server.ts';
+import { optionValue } from './pending-restart.ts';
 import { DIRECTORY_OPTIONS } from './volumes.ts';
 
 /*

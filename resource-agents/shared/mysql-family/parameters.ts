@@ -43,7 +43,7 @@ export const PARAMETERS = {
   tls_ca: parameter.string({
     text: 'CA file for TLS between the servers',
     longText:
-      'If set, replication and the agent connect to other servers with TLS, and verify their certificates against this file. ' +
+      'If set, the servers verify their own certificates against this file, instead of using those of the agent. ' +
       'Each server needs ssl_cert and ssl_key in its configuration file, with its replication address as a subject ' +
       'alternative name.',
     default: '',

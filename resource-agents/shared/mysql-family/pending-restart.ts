@@ -20,6 +20,14 @@ export function startedOptions(context: Context): string {
   return startedVerbatimOptions(context).replaceAll('_', '-');
 }
 
+/** Returns the last value of an option in the configuration file or the parameter `options`; empty if it has none. */
+export function optionValue({ parameters }: Context, fromFile: string, name: string): string | undefined {
+  const all = `${fromFile}\n${parameters.options.replace(/\s+/g, '\n')}`;
+  const pattern = new RegExp(`^--(?:loose[-_])?${name.replaceAll('_', '[-_]')}(?:=(.*))?$`, 'gm');
+  const last = [...all.matchAll(pattern)].at(-1);
+  return last && (last[1] ?? '');
+}
+
 /** Returns the options that have changed since the server started. The server itself does not track this. */
 export function pendingOptions(context: Context, options: string): string[] {
   if (!existsSync(optionsFile(context))) return [];

@@ -8,9 +8,10 @@ import { type Context, runFile } from './flavor.ts';
 import { compareWithPrimary, isAnotherDatabase } from './lineage.ts';
 import { releaseLogs } from './log-owner.ts';
 import { binaryLogIndex } from './missing-files.ts';
+import { optionValue } from './pending-restart.ts';
 import { findRebuildProblem } from './rehearsal.ts';
 import { readReplicationState } from './replication-state.ts';
-import { optionValue, readVerbatimOptions, refuseForeignServer, startServer, stopServer } from './server.ts';
+import { readVerbatimOptions, refuseForeignServer, startServer, stopServer } from './server.ts';
 import { Sql } from './sql.ts';
 
 /** Returns the path of the file with which a monitor asks the next start to rebuild the replica. */

@@ -5,9 +5,10 @@ import { versionNotes } from '../database/tested-versions.ts';
 import type { Addresses } from './addresses.ts';
 import { findProgram, isInstalled } from './data-directory.ts';
 import type { Context, SqlClient } from './flavor.ts';
+import { optionValue } from './pending-restart.ts';
 import { userProblem } from './replication-user.ts';
 import { undecidedEvents } from './scheduled-events.ts';
-import { optionValue, readVerbatimOptions } from './server.ts';
+import { readVerbatimOptions } from './server.ts';
 import { Sql, TooManyConnectionsError } from './sql.ts';
 import { outsideFilesProblem, volumesOf } from './volumes.ts';
 

@@ -31,7 +31,7 @@ export async function readReplicationState(sql: SqlClient): Promise<ReplicationS
 /** Returns the part of the state whose columns both servers name alike. @throws AgentError */
 export function commonState(
   row: Readonly<Record<string, string>>,
-): Pick<ReplicationState, 'isWritable' | 'filters' | 'hasEvents' | 'threads'> {
+): Pick<ReplicationState, 'isWritable' | 'filters' | 'hasEvents' | 'certificateFile' | 'threads'> {
   const { is_read_only: readOnly = '' } = row;
   const isReadOnly = isVariableOn(readOnly) || STRICTLY_READ_ONLY.includes(readOnly);
   if (!isReadOnly && readOnly !== '0' && readOnly !== 'OFF')
@@ -42,6 +42,7 @@ export function commonState(
     isWritable: !isReadOnly,
     filters: filters.map((name) => name.toLowerCase()),
     hasEvents: row.has_events === '1',
+    certificateFile: row.certificate_file ?? '',
     threads: { ...(io === 'NULL' ? {} : { io }), ...(sql === 'NULL' ? {} : { sql }) },
   };
 }
@@ -63,6 +64,8 @@ export function upstreamOf(row: Readonly<Record<string, string>>, received: stri
   const isPaused = isConnected && column('Replica_SQL_Running') === 'No' && !Number(row.Last_SQL_Errno);
   return {
     address,
+    isEncrypted: column('Source_SSL_Allowed') === 'Yes',
+    ca: column('Source_SSL_CA_File') ?? '',
     isConnected,
     isApplying: column('Replica_SQL_Running') === 'Yes',
     isReceiving: column('Replica_IO_Running') !== 'No',

@@ -1,115 +1,141 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
+import { join } from 'node:path';
+import {
+  admittedAddresses,
+  type Peers,
+  rememberedPeers,
+  rememberPeers,
+  writeServerFile,
+} from '../database/peers.ts';
+import { readIfPresent } from '../processes/run-files.ts';
 import { ownAddress } from './addresses.ts';
 import { type Context, readRunFile, type SqlClient, writeRunFile } from './flavor.ts';
+import type { PrimaryParts } from './semi-sync.ts';
+import type { ReplicationState } from './server-state.ts';
+import { offeredTls } from './server-tls.ts';
 import { quoted, RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 
 /*
  * Each server corrects its own copy of the user, outside the binary log. A logged change could wait for the very
- * replicas that it has to let in, and would block every login meanwhile.
+ * replicas that it has to let in, and would block every login meanwhile. The user has an account for each address of a
+ * node, and its account for any host is locked while all of these are known.
  */
 
-/** The digest of the password that the running server has been given. */
+/** The digest of the password and the addresses that the running server has been given. */
 const APPLIED = '.account';
+/** The addresses for which the agent has created accounts, which it may therefore drop. */
+const CREATED = 'holdfast-accounts';
 
-/** Makes the next `updateUser` look at the account. A server may have been off while the password changed. */
+/** The privileges of the user's accounts, by host. An account without any has `usage`. */
+type Accounts = ReadonlyMap<string, readonly string[]>;
+
+/** Makes the next `admitPeers` look at the accounts. A server may have been off while the password changed. */
 export function forgetUser(context: Context): void {
   writeRunFile(context, APPLIED, '');
 }
 
 /** Creates the user on a new primary, or corrects what is wrong with it. @throws AgentError */
 export async function ensureUser(context: Context, sql: SqlClient): Promise<void> {
-  const privileges = await readPrivileges(context, sql);
-  if (privileges.length > 0) return correct(context, sql, { privileges, isWritable: true });
+  const accounts = await readAccounts(context, sql);
+  if (accounts.size > 0) return correct(context, sql, accounts, true);
   const { account, password, grant } = clausesOf(context);
   await sql.query(`create user if not exists ${account} ${password}; ${grant}`);
-  await correct(context, sql, { privileges: context.flavor.privileges, isWritable: true, isNew: true });
+  await correct(context, sql, new Map([['%', context.flavor.privileges]]), true);
 }
 
-/** Applies the parameter once after each change. An administrator's own change is not undone. @throws AgentError */
-export async function updateUser(context: Context, sql: SqlClient, isWritable: boolean): Promise<void> {
-  const digest = createHash('sha256').update(context.parameters.replication_password).digest('hex');
+/**
+ * Applies the password and the nodes' addresses once after each change. An administrator's own change is not undone.
+ * @throws AgentError
+ */
+export async function admitPeers(
+  context: Context,
+  { sql, board, addresses }: PrimaryParts,
+  state: ReplicationState,
+): Promise<void> {
+  const [published, reports] = await Promise.all([
+    addresses.announce(offeredTls(context, state)),
+    board.reports(),
+  ]);
+  const reporting = reports.map(({ node }) => node);
+  const peers = await rememberPeers(context, context.parameters.datadir, published, reporting);
+  const digest = hash(
+    'sha256',
+    JSON.stringify([context.parameters.replication_password, hostsOf(peers), admittedAddresses(peers)]),
+  );
   if (readRunFile(context, APPLIED) === digest) return;
-  const privileges = await readPrivileges(context, sql);
-  // A replica receives the user from the primary.
-  if (privileges.length === 0 && !isWritable) return;
-  await (privileges.length === 0
-    ? ensureUser(context, sql)
-    : correct(context, sql, { privileges, isWritable }));
+  if (state.isWritable) await ensureUser(context, sql);
+  else {
+    const accounts = await readAccounts(context, sql);
+    // A replica receives the user from the primary.
+    if (accounts.size === 0) return;
+    await correct(context, sql, accounts, false);
+  }
   writeRunFile(context, APPLIED, digest);
 }
 
 /** Returns why other servers could not connect to this one, if there is a reason. @throws AgentError */
 export async function userProblem(context: Context, sql: SqlClient): Promise<string | undefined> {
-  if ((await readPrivileges(context, sql)).length > 0)
+  if ((await readAccounts(context, sql)).size > 0)
     return (await isDenied(context))
-      ? `the server denies access to replication_user: ${await denialRemedy(sql)}`
+      ? 'the server denies access to replication_user: check replication_password'
       : undefined;
   return (await context.flavor.refusesPassword?.(sql, context.parameters.replication_password))
     ? "the server's password policy refuses replication_password: choose a stronger one"
     : undefined;
 }
 
-/** An anonymous account that was created since the server's start still hides the replication user. */
-async function denialRemedy(sql: SqlClient): Promise<string> {
-  const { accounts } =
-    await sql.query(`select coalesce(group_concat(concat(quote(''), '@', quote(host))), '') as accounts
-    from mysql.user where user = '' and host not in ('%', '', 'localhost')`);
-  return accounts ? `drop the anonymous account ${accounts}` : 'check replication_password';
-}
-
 async function correct(
   context: Context,
   sql: SqlClient,
-  {
-    privileges,
-    isWritable,
-    isNew,
-  }: { readonly privileges: readonly string[]; readonly isWritable: boolean; readonly isNew?: true },
+  accounts: Accounts,
+  isWritable: boolean,
 ): Promise<void> {
-  const { account, password, grant } = clausesOf(context);
-  const { present, hidden } = await readHosts(context, sql);
-  const outdated =
-    !isNew && (await isDenied(context))
-      ? [account, ...present.map((host) => clausesOf(context, host).account)]
-      : [];
+  const { datadir } = context.parameters;
+  const peers = rememberedPeers(datadir);
+  const hosts = [...new Set([...hostsOf(peers), ownAddress(context)])];
+  const created = readIfPresent(join(datadir, CREATED))?.split('\n') ?? [];
+  const stale = created.filter((host) => accounts.has(host) && !hosts.includes(host));
+  const kept = [...accounts.keys()].filter((host) => !stale.includes(host));
+  const isOutdated = await isDenied(context);
+  const lacksPrivileges = (host: string) =>
+    context.flavor.privileges.some((each) => !accounts.get(host)?.includes(each));
+  const of = (host: string) => clausesOf(context, host);
   const statements = [
-    ...(context.flavor.privileges.every((each) => privileges.includes(each)) ? [] : [grant]),
-    ...hidden
-      .map((host) => clausesOf(context, host))
-      .flatMap((each) => [`create user if not exists ${each.account} ${password}`, each.grant]),
-    ...outdated.map((each) => `alter user ${each} ${password}`),
+    ...hosts
+      .filter((host) => !accounts.has(host))
+      .map((host) => `create user if not exists ${of(host).account} ${of(host).password}`),
+    ...[...hosts, ...kept.filter((host) => host === '%')]
+      .filter(lacksPrivileges)
+      .map((host) => of(host).grant),
+    ...(isOutdated ? kept : []).map((host) => `alter user ${of(host).account} ${of(host).password}`),
+    ...stale.map((host) => `drop user if exists ${of(host).account}`),
+    `alter user if exists ${of('%').account} account ${admittedAddresses(peers) ? 'lock' : 'unlock'}`,
   ];
-  if (statements.length === 0) return;
   const { allowAdministrator, stopWrites } = context.flavor.statements;
   await sql
     .query(`${allowAdministrator}; set session sql_log_bin=0, lock_wait_timeout=5; ${statements.join('; ')}`)
     .finally(() => isWritable || sql.query(stopWrites));
+  if (created.join() !== hosts.join()) writeServerFile(datadir, CREATED, hosts.join('\n'));
 }
 
-/**
- * Returns the hosts for which the user has an account of its own, and those that need one. The server takes the account
- * with the most specific host, even if it has no user name, and `mariadb-install-db` creates such an account.
- */
-async function readHosts(
-  { parameters }: Context,
-  sql: SqlClient,
-): Promise<Record<'present' | 'hidden', string[]>> {
-  const hostsOf = (user: string) => `(select coalesce(group_concat(host), '') from mysql.user
-    where user = ${quoted(user)} and host not in ('%', '', 'localhost'))`;
-  const row = await sql.query(
-    `select ${hostsOf(parameters.replication_user)} as own, ${hostsOf('')} as anonymous`,
-  );
-  const [present = [], anonymous = []] = [row.own, row.anonymous].map((list) =>
-    list ? list.split(',') : [],
-  );
-  return { present, hidden: anonymous.filter((host) => !present.includes(host)) };
+/** An account for the loopback address would also take the logins from the host's other users. */
+function hostsOf(peers: Peers): string[] {
+  const all = [...peers.values()].flatMap(({ sources }) => sources);
+  return [...new Set(all)].filter((each) => !/^(127\.|::1$)/.test(each)).sort();
 }
 
-/** A user without any privilege has `usage`, so the list is empty only if the user does not exist. */
-async function readPrivileges(context: Context, sql: SqlClient): Promise<string[]> {
-  const { names = '' } = await sql.query(`select coalesce(lower(group_concat(privilege_type)), '') as names
-    from information_schema.user_privileges where grantee = ${quoted(clausesOf(context).account)}`);
-  return names === '' ? [] : names.split(',');
+async function readAccounts({ parameters }: Context, sql: SqlClient): Promise<Accounts> {
+  const { list = '' } =
+    await sql.query(`select coalesce(group_concat(concat(host, '=', lower(privilege_type))), '') as list
+    from mysql.user join information_schema.user_privileges
+      on cast(grantee as binary) = cast(concat('''', user, '''@''', host, '''') as binary)
+    where user = ${quoted(parameters.replication_user)} and host <> 'localhost'`);
+  const pairs = list
+    .split(',')
+    .filter(Boolean)
+    .map((each) => each.split('='));
+  const groups = Map.groupBy(pairs, ([host = '']) => host);
+  return new Map([...groups].map(([host, all]) => [host, all.map(([, name = '']) => name)]));
 }
 
 /** Connects as another node would. */

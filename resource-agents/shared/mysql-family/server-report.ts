@@ -6,20 +6,20 @@ import { proofOf } from './completeness.ts';
 import { filterFlags } from './filters.ts';
 import { type Context, runFile } from './flavor.ts';
 import { missingFilesReason, rememberParts } from './missing-files.ts';
-import { pendingOptions, startedVerbatimOptions } from './pending-restart.ts';
+import { optionValue, pendingOptions, startedVerbatimOptions } from './pending-restart.ts';
 import { findRefusals, serverFacts } from './rehearsal.ts';
 import { isDraining } from './replication-state.ts';
-import { updateUser } from './replication-user.ts';
+import { admitPeers } from './replication-user.ts';
 import type { PrimaryParts } from './semi-sync.ts';
 import {
   hasSpaceToStart,
   localSettings,
-  optionValue,
   readConfigOptions,
   readVerbatimOptions,
   serverProcess,
 } from './server.ts';
 import type { ReplicationState } from './server-state.ts';
+import { pendingTls } from './server-tls.ts';
 import { rememberVolumes, volumesOf } from './volumes.ts';
 
 type Report = Omit<replication.CopyReport, 'node'>;
@@ -41,15 +41,20 @@ export async function describeServer(
     context.parameters.synchronous !== 'strict' &&
     ((state.waiting > 0 && state.acknowledging === 0) ||
       known.some(({ prevents }) => prevents === 'commits'));
+  const userFailure = await admitPeers(context, parts, state).then(
+    () => undefined,
+    (error: Error) => `replication_user cannot be set up: ${error.message}`,
+  );
   const facts = await examine(context, parts, state, isCut || isHanging);
   const missing = missingFilesReason(context);
   const full = diskFullReason(...volumesOf(context));
   // The error with which the connection to a lost primary ended would hide the progress.
   const warning = full ?? (upstream?.error && !isDraining(state) ? upstream.problem : undefined);
-  const pendingRestart = await readConfigOptions(context).then(
+  const changed = await readConfigOptions(context).then(
     (options) => pendingOptions(context, options),
     () => [],
   );
+  const pendingRestart = [...new Set([...changed, ...pendingTls(context, state)])];
   const localData = localSettings(context);
   return {
     position,
@@ -67,7 +72,11 @@ export async function describeServer(
     ...more,
     ...(missing === undefined ? {} : { incomplete: true, trouble: missing }),
     ...(missing !== undefined && role === 'replica' ? { stalled: true } : {}),
-    obstacles: [...known, ...(facts.obstacles ?? [])],
+    obstacles: [
+      ...known,
+      ...obstaclesTo(state.isWritable ? 'copy' : 'promotion', userFailure),
+      ...(facts.obstacles ?? []),
+    ],
   };
 }
 
@@ -103,18 +112,9 @@ async function examine(
   return recentFacts({ path: runFile(context, '.rehearsal'), key, isUrgent }, async () => {
     const options = await readVerbatimOptions(context).catch(() => undefined);
     if (options !== undefined) rememberVolumes(context, (name) => optionValue(context, options, name));
-    const failureOf = (work: Promise<void>, what: string) =>
-      work.then(
-        () => undefined,
-        (error: Error) => `${what}: ${error.message}`,
-      );
-    const refusal = await failureOf(
-      updateUser(context, sql, isWritable),
-      'replication_user cannot be set up',
-    );
-    const unlisted = await failureOf(
-      rememberParts(context, sql, startedVerbatimOptions(context)),
-      'its files cannot be listed',
+    const unlisted = await rememberParts(context, sql, startedVerbatimOptions(context)).then(
+      () => undefined,
+      (error: Error) => `its files cannot be listed: ${error.message}`,
     );
     // A replica that is not connected already reports why, and a new one may not have received the user yet.
     const peers = (await board.reports()).filter(
@@ -134,7 +134,7 @@ async function examine(
     return {
       ...facts,
       ...refusals,
-      obstacles: [...obstaclesTo(step, refusal, unlisted), ...(facts.obstacles ?? [])],
+      obstacles: [...obstaclesTo(step, unlisted), ...(facts.obstacles ?? [])],
     };
   });
 }

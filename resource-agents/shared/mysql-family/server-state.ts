@@ -26,6 +26,8 @@ export interface ReplicationState {
   readonly acknowledges: boolean;
   /** Whether the database has scheduled events. */
   readonly hasEvents: boolean;
+  /** The value of `ssl_cert`; empty if there is none. */
+  readonly certificateFile: string;
   /** Ids of the replication threads; absent for a stopped thread. */
   readonly threads: { readonly io?: string; readonly sql?: string };
   /** The replication source; undefined if none is configured. */
@@ -35,6 +37,9 @@ export interface ReplicationState {
 /** The state of a replica's connection to its source, from SHOW REPLICA STATUS. */
 export interface Upstream {
   readonly address: string;
+  readonly isEncrypted: boolean;
+  /** The file against which the source's certificate is verified; empty if there is none. */
+  readonly ca: string;
   readonly isConnected: boolean;
   readonly isApplying: boolean;
   /** Whether the IO thread is connected or trying to connect. */

@@ -4,13 +4,15 @@ import { AgentError, listProcesses, SupervisedProcess, unlessAbsent } from '@hol
 import type { LocalData } from '@holdfast/model';
 import { diskFullReason } from '../database/disk-space.ts';
 import { stopForeignServer } from '../database/foreign-server.ts';
+import { serverEnvironment } from '../database/server-environment.ts';
 import { DENIED, programOf } from '../processes/server-processes.ts';
 import { deleteProof } from './completeness.ts';
 import { findProgram, identityOf, logFile, makeDirectory, userOption } from './data-directory.ts';
 import { type Context, runFile } from './flavor.ts';
 import { rememberWritable } from './last-role.ts';
-import { rememberOptions, startedOptions } from './pending-restart.ts';
+import { optionValue, rememberOptions, startedOptions } from './pending-restart.ts';
 import { forgetUser } from './replication-user.ts';
+import { tlsOptions } from './server-tls.ts';
 import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 import { leastFreeBytes, volumesOf } from './volumes.ts';
 
@@ -53,9 +55,16 @@ export async function startServer(context: Context, more: readonly string[] = []
   const server = serverProcess(context);
   await server.start({
     command: findProgram(context, context.flavor.server),
-    args: [defaultsOption(context), ...userOption(context), ...given, ...required, ...more],
+    args: [
+      defaultsOption(context),
+      ...userOption(context),
+      ...given,
+      ...required,
+      ...tlsOptions(context),
+      ...more,
+    ],
     cwd: datadir,
-    env: context.environment,
+    env: serverEnvironment(context),
     logFile: logFile(context),
     ...identity,
   });
@@ -216,14 +225,6 @@ export async function readVerbatimOptions(context: Context): Promise<string> {
     defaults,
     ...context.flavor.optionGroups,
   ]);
-}
-
-/** Returns the last value of an option in the configuration file or the parameter `options`; empty if it has none. */
-export function optionValue({ parameters }: Context, fromFile: string, name: string): string | undefined {
-  const all = `${fromFile}\n${parameters.options.replace(/\s+/g, '\n')}`;
-  const pattern = new RegExp(`^--(?:loose[-_])?${name.replaceAll('_', '[-_]')}(?:=(.*))?$`, 'gm');
-  const last = [...all.matchAll(pattern)].at(-1);
-  return last && (last[1] ?? '');
 }
 
 /** Returns true if a value turns a boolean option on. */

@@ -2,6 +2,8 @@ import { AgentError } from '@holdfast/agent-sdk';
 import { findProgram } from './data-directory.ts';
 import type { Context, Flavor, Row, SqlClient } from './flavor.ts';
 
+import { clientProtection } from './trusted-servers.ts';
+
 const CONNECT_SECONDS = 2;
 /** Clears SQL modes such as `NO_BACKSLASH_ESCAPES`, which would change the meaning of statements and passwords. */
 const PLAIN_MODE = "set session sql_mode='', group_concat_max_len=1<<30";
@@ -49,7 +51,7 @@ export class Sql implements SqlClient {
   }
 
   get connection(): { readonly args: readonly string[]; readonly env: Readonly<Record<string, string>> } {
-    const { socket, port, admin_user, admin_password, replication_user, replication_password, tls_ca } =
+    const { socket, port, admin_user, admin_password, replication_user, replication_password } =
       this.#context.parameters;
     if (this.#address === undefined)
       return {
@@ -58,7 +60,11 @@ export class Sql implements SqlClient {
       };
     const remoteArgs = [`-h${this.#address}`, `-P${port}`, '--protocol=tcp', `-u${replication_user}`];
     return {
-      args: ['--no-defaults', ...remoteArgs, ...this.flavor.tlsArguments(tls_ca)],
+      args: [
+        '--no-defaults',
+        ...remoteArgs,
+        ...this.flavor.tlsArguments(clientProtection(this.#context, this.#address)),
+      ],
       env: { MYSQL_PWD: replication_password, ...NO_LOGIN_FILE },
     };
   }

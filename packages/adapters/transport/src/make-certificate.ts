@@ -23,6 +23,8 @@ export interface CertificateOptions {
   readonly issuer?: ServerCertificate;
   /** If set, creates a CA certificate with this ASCII name. @default a server certificate */
   readonly authority?: string;
+  /** Whether clients trust the self-signed certificate itself, as the only entry of their CA file for this host. */
+  readonly isPinned?: boolean;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
 }
@@ -36,6 +38,7 @@ const TAG = {
   oid: 0x06,
   text: 0x0c,
   time: 0x17,
+  longTime: 0x18,
   sequence: 0x30,
   set: 0x31,
 };
@@ -77,13 +80,15 @@ export function makeCertificate(options: CertificateOptions): ServerCertificate 
 }
 
 function certificateBody(options: CertificateOptions, publicKey: KeyObject, algorithm: Buffer): Buffer {
-  const { names, issuer, authority, notBeforeMs, notAfterMs } = options;
+  const { names, issuer, authority, isPinned, notBeforeMs, notAfterMs } = options;
   // The subject must not look like a host name, or it would be checked against the CA's name constraints.
-  const subject = authority ?? `Holdfast dashboard ${names[0] ?? ''}`;
+  const subject = authority ?? `Holdfast ${isPinned ? 'database' : 'dashboard'} ${names[0] ?? ''}`;
   const signing = issuer && new X509Certificate(issuer.cert);
   const signer = signing && /^CN=(.*)$/m.exec(signing.subject)?.[1];
   const extensions = [
-    ...(authority === undefined ? serverExtensions(names) : authorityExtensions(names)),
+    ...(authority !== undefined ? authorityExtensions : isPinned ? pinnedExtensions : serverExtensions)(
+      names,
+    ),
     // In a CA certificate, this keeps the key from signing for other purposes, such as mail and code.
     extension(OID.extendedKeyUsage, der(TAG.sequence, oid(OID.serverAuth))),
     ...keyIdentifierExtensions(publicKey, signing),
@@ -114,6 +119,14 @@ function serverExtensions(names: readonly string[]): Buffer[] {
     criticalExtension(OID.basicConstraints, der(TAG.sequence)),
     // This bit string sets only digitalSignature.
     criticalExtension(OID.keyUsage, der(TAG.bits, Buffer.of(7, 0x80))),
+    extension(OID.subjectAltName, der(TAG.sequence, ...names.map(altName))),
+  ];
+}
+
+/** Some TLS libraries accept only a CA certificate in a CA file. */
+function pinnedExtensions(names: readonly string[]): Buffer[] {
+  return [
+    criticalExtension(OID.basicConstraints, der(TAG.sequence, TRUE)),
     extension(OID.subjectAltName, der(TAG.sequence, ...names.map(altName))),
   ];
 }
@@ -179,10 +192,11 @@ function altName(name: string): Buffer {
     : der(ALT_NAME.host, Buffer.from(name));
 }
 
-/** Encodes a UTCTime (`YYMMDDhhmmssZ`), which certificates use for dates up to 2049. */
+/** Encodes a date up to 2049 as a UTCTime (`YYMMDDhhmmssZ`), and a later one with its century. */
 function time(atMs: number): Buffer {
   const digits = new Date(atMs).toISOString().replace(/\D/g, '');
-  return der(TAG.time, Buffer.from(`${digits.slice(2, 14)}Z`));
+  const isLate = digits >= '2050';
+  return der(isLate ? TAG.longTime : TAG.time, Buffer.from(`${digits.slice(isLate ? 0 : 2, 14)}Z`));
 }
 
 function oid(hex: string): Buffer {

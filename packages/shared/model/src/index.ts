@@ -128,6 +128,7 @@ export { catchUpProblem } from './replication/catch-up.ts';
 export * from './replication/checkpoint-request.ts';
 export * from './replication/data-position.ts';
 export * from './replication/inspectable-databases.ts';
+export { decodeKeyValues, encodeKeyValues } from './replication/key-value-encoding.ts';
 export {
   dataLeftBehind,
   disposableKinds,

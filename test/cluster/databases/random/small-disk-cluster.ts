@@ -22,14 +22,18 @@ export class SmallDiskCluster extends NamespaceCluster {
     await step?.();
   };
 
-  override async open(count: number, settings?: Readonly<Record<string, unknown>>): Promise<void> {
+  override async open(
+    count: number,
+    settings?: Readonly<Record<string, unknown>>,
+    root?: string,
+  ): Promise<void> {
     for (let index = 1; index <= count; index++) {
       const disk = join(this.directory, `m${index}`, 'disk');
       mkdirSync(disk, { recursive: true });
       await run('mount', ['-t', 'tmpfs', '-o', `size=${DISK_BYTES},mode=755`, 'tmpfs', disk]);
       this.#mounts.push(disk);
     }
-    await super.open(count, settings);
+    await super.open(count, settings, root);
     // The observer's samples are not used here, and would accumulate for the whole run.
     this.observer?.stop();
   }

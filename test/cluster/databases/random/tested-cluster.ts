@@ -69,8 +69,8 @@ export class TestedCluster extends DatabaseCluster {
     return this.#observer;
   }
 
-  override async open(settings?: Readonly<Record<string, unknown>>): Promise<void> {
-    await super.open(settings);
+  override async open(settings?: Readonly<Record<string, unknown>>, root?: string): Promise<void> {
+    await super.open(settings, root);
     await this.createSchema();
     if (this.clients.isObserved) this.#observer = new WriteObserver(this.cluster.machines, this.database);
     this.startWriters();

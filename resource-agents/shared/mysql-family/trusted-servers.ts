@@ -1,0 +1,45 @@
+import { join } from 'node:path';
+import { type Peers, writeServerFile } from '../database/peers.ts';
+import { PEERS_PEM, trustedCertificates } from '../database/server-certificate.ts';
+import { readIfPresent, writeRunFile } from '../processes/run-files.ts';
+import { type Context, runFile } from './flavor.ts';
+
+/** How a connection to another server is protected. */
+export interface Protection {
+  /** Whether the server accepts TLS. */
+  readonly isEncrypted: boolean;
+  /** The file against which its certificate is verified; empty if there is none. */
+  readonly ca: string;
+}
+
+/** Keeps what the servers have published, for the processes that outlive the action. */
+export function noteServers(context: Context, addresses: ReadonlyMap<string, string>, peers: Peers): void {
+  const kinds = Object.fromEntries([...addresses].map(([node, address]) => [address, peers.get(node)?.tls]));
+  const files = { '.peers.pem': trustedCertificates(peers), '.peers': JSON.stringify(kinds) };
+  for (const [suffix, text] of Object.entries(files))
+    if (readIfPresent(runFile(context, suffix)) !== text.trim()) writeRunFile(runFile(context, suffix), text);
+}
+
+/** Returns the protection of the agent's own connections to the server at an address. */
+export function clientProtection(context: Context, address: string): Protection {
+  return protection(context, address, runFile(context, '.peers.pem'));
+}
+
+/** Returns the protection of the local server's connections, and brings its CA file up to date. */
+export function serverProtection(context: Context, address: string): Protection {
+  const { datadir } = context.parameters;
+  // AppArmor and SELinux let the server read little else than its data directory.
+  const path = join(datadir, PEERS_PEM);
+  const result = protection(context, address, path);
+  const trusted = readIfPresent(runFile(context, '.peers.pem'));
+  if (result.ca === path && readIfPresent(path) !== trusted)
+    writeServerFile(datadir, PEERS_PEM, `${trusted}\n`);
+  return result;
+}
+
+function protection(context: Context, address: string, pinned: string): Protection {
+  const { tls_ca: ca } = context.parameters;
+  if (ca) return { isEncrypted: true, ca };
+  const tls = JSON.parse(readIfPresent(runFile(context, '.peers')) ?? '{}')[address];
+  return { isEncrypted: tls !== undefined, ca: tls === 'verified' ? pinned : '' };
+}
