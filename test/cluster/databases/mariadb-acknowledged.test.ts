@@ -179,7 +179,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       const promoted = await databases.promoted();
       return promoted !== undefined && promoted !== primary.name && cluster.machine(promoted);
     });
-    await prints(next, 'db status', 'safe to lose: any one of');
+    await prints(next, 'db status', /commits wait for m\d .*; synchronous safe to lose/);
     await next.holdfast('resource stop db');
     await next.holdfast(`node standby ${next.name}`);
     await next.holdfast('resource start db --wait 0');

@@ -84,7 +84,7 @@ export const SUBJECTS = {
     read: (word) => `select a from ${word}`,
     verification: {
       statement: 'select conninfo from pg_stat_wal_receiver',
-      answer: /channel_binding=require.*sslmode=require/,
+      answer: /^(?=.*channel_binding='?require).*sslmode='?require/,
     },
     logIn: [
       `${PROGRAMS}/psql`,
