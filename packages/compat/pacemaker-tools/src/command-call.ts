@@ -38,6 +38,8 @@ export interface ToolResult {
   readonly report?: OutputFile;
   /** Set by the daemon if the call must be repeated in the CLI process, for example to read files. */
   readonly apart?: true;
+  /** Whether the output may contain secrets, so that a file which receives it must be private. */
+  readonly isPrivate?: true;
 }
 
 /** A file to which the caller writes a tool's output. */

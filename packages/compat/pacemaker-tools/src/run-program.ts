@@ -176,12 +176,19 @@ export function routeOf(call: CommandCall): Route {
  */
 export async function runProgram(call: CommandCall, cluster: Cluster | undefined): Promise<ToolResult> {
   if (call.args.some((arg) => arg === '-$' || arg === '--version')) return succeed(VERSION);
-  const { answeredBy } = routeOf(call);
+  const { answeredBy, given } = routeOf(call);
   // Only the caller's own process may write an output file, so that the caller's permissions apply.
   const needsCaller = answeredBy === 'cli' || takeOutputFile(call).file !== '-';
   if (typeof answeredBy === 'object' || (needsCaller && !call.readInput))
     return { ...succeed(''), apart: true };
-  return runWithOutputOptions(call, (plain) => dispatch(plain, cluster));
+  const result = await runWithOutputOptions(call, (plain) => dispatch(plain, cluster));
+  return result.stdout !== '' && printsParameters(call, given) ? { ...result, isPrivate: true } : result;
+}
+
+/** Returns whether the output of a call, if it has any, can include the values of parameters. */
+function printsParameters({ program }: CommandCall, given: GivenOptions): boolean {
+  const options = ['query-xml', 'query-xml-raw', 'get-parameter', 'display', 'diff', 'save-xml'];
+  return program === 'cibadmin' || program === 'crm_diff' || options.some((name) => given.has(name));
 }
 
 async function dispatch(call: CommandCall, cluster: Cluster | undefined): Promise<ToolResult> {

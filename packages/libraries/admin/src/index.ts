@@ -111,6 +111,7 @@ export {
 } from './example/place-in-cluster.ts';
 export { type Example, readExample } from './example/read-example.ts';
 export { TerminalPrompter } from './example/terminal-prompter.ts';
+export { restrictStandardOutput, writePrivateFile } from './file/private-output.ts';
 export { configurationDifference } from './history/configuration-difference.ts';
 export {
   fetchMembership,

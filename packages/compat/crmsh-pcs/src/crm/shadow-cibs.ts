@@ -1,6 +1,7 @@
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import { writePrivateFile } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 
 const PREFIX = 'shadow.';
@@ -30,7 +31,7 @@ export function shadowNames(): string[] {
 }
 
 /**
- * Writes a shadow CIB with mode 0600, because it may contain passwords.
+ * Writes a shadow CIB.
  * @param isNew whether to fail if it exists
  * @throws HoldfastError CONFIG_EXISTS, FILE_UNWRITABLE
  */
@@ -38,12 +39,14 @@ export function writeShadow(name: string, text: string, { isNew }: { readonly is
   const path = shadowFile(name);
   try {
     mkdirSync(directory(), { recursive: true, mode: 0o700 });
-    writeFileSync(path, text, { mode: 0o600, flag: isNew ? 'wx' : 'w' });
   } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
-    if (code === 'EEXIST') throw new HoldfastError('CONFIG_EXISTS', { id: name });
-    throw new HoldfastError('FILE_UNWRITABLE', { path, problem: code });
+    throw new HoldfastError('FILE_UNWRITABLE', {
+      path,
+      problem: String((error as NodeJS.ErrnoException).code),
+    });
   }
+  if (isNew && existsSync(path)) throw new HoldfastError('CONFIG_EXISTS', { id: name });
+  writePrivateFile(path, text, { isNew });
   return path;
 }
 

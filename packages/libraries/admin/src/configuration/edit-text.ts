@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
+import { writePrivateFile } from '../file/private-output.ts';
 import { readTextFile } from './read-input.ts';
 
 /** The result of an editor session, with the temporary file that holds it. */
@@ -20,7 +21,7 @@ const TAKES_LINE =
 export function editText(text: string, editor: string, line?: number): EditedText {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-edit-'));
   const file = join(directory, 'configuration.crm');
-  writeFileSync(file, text, { mode: 0o600 });
+  writePrivateFile(file, text);
   const command = line !== undefined && TAKES_LINE.test(editor) ? `${editor} +${line}` : editor;
   // The editor runs through the shell because EDITOR may contain arguments.
   const { status, signal, error } = spawnSync('/bin/sh', ['-c', `${command} "$1"`, 'sh', file], {

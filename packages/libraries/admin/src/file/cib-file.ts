@@ -1,4 +1,4 @@
-import { realpathSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import {
   decodeText,
@@ -17,8 +17,8 @@ import {
   type RevisionedConfiguration,
   revisionedConfiguration,
 } from '@holdfast/model';
-import { replaceFileSync } from '@holdfast/store/files';
 import { readFileBytes } from '../configuration/read-input.ts';
+import { writePrivateFile } from './private-output.ts';
 
 /** Matches the schemas that can express everything Holdfast writes. Older ones lack the current role names. */
 const SUPPORTED_SCHEMA = /^(pacemaker-(3\.([7-9]|1\d)|[4-9]\.\d+)|none)$/;
@@ -70,15 +70,9 @@ export class CibFile {
     const next = isXml(text)
       ? formatCib({ ...information, header: { ...header, epoch, num_updates: '0' } })
       : printConfiguration(information.configuration);
-    try {
-      const path = realpathSync(this.path);
-      const { mode, uid, gid } = statSync(path);
-      const temporary = `${path}.${process.pid}.new`;
-      replaceFileSync(path, next, { mode: mode & 0o777, owner: { uid, gid }, temporary });
-    } catch (error) {
-      const problem = String((error as NodeJS.ErrnoException).code);
-      throw new HoldfastError('FILE_UNWRITABLE', { path: this.path, problem });
-    }
+    if (PIPE_CACHE.has(this.path))
+      throw new HoldfastError('FILE_UNWRITABLE', { path: this.path, problem: 'it is not a regular file' });
+    writePrivateFile(this.path, next, { keepsOwner: true });
   }
 
   #text(): string {

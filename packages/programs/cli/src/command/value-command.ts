@@ -1,4 +1,4 @@
-import { type EditResult, secretParameters } from '@holdfast/admin';
+import { type EditResult, restrictStandardOutput, secretParameters } from '@holdfast/admin';
 import {
   ConfigurationDraft,
   type ResourceSection,
@@ -40,6 +40,7 @@ export abstract class ValueCommand extends EditCommand {
       const client = this.client(flags);
       const hide = process.stdout.isTTY && !flags.secrets;
       const shown = hide ? redactValue(name, found, await secretParameters(client, configuration)) : found;
+      if (this.section === 'params') restrictStandardOutput();
       this.printLines(shown);
       return { value: shown };
     }

@@ -13,6 +13,7 @@ import {
   refuseAddressConflict,
   requireBase,
   requireMembers,
+  restrictStandardOutput,
   restrictToNodes,
   supportsNodeCount,
   TerminalPrompter,
@@ -126,8 +127,10 @@ export class Example extends EditCommand {
     if (flags.load) {
       for (const line of guaranteeAdvice(values)) this.logToStderr(line.slice('# '.length));
       await this.#load(flags, example, text);
-    } else if (process.stdout.isTTY !== true) await this.#write(example, text, machines, values);
-    else {
+    } else if (process.stdout.isTTY !== true) {
+      if (shown !== text) restrictStandardOutput();
+      await this.#write(example, text, machines, values);
+    } else {
       await this.#write(example, shown, machines, values);
       if (shown !== text)
         this.logToStderr(

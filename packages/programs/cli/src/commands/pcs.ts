@@ -5,6 +5,7 @@ import {
   type EditResult,
   editConfiguration,
   readDuration,
+  restrictStandardOutput,
   takeFlags,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
@@ -174,7 +175,13 @@ export class Pcs extends EditCommand {
   async #call(flags: ChangeFlags, { program, args, list, before, below, omits }: PcsCall): Promise<void> {
     if (flags['dry-run'] && args.some((each) => each.startsWith('--force-')))
       throw usageError('the debug commands run the agent, and do not accept --dry-run');
-    const { code, stdout, stderr } = await runPacemakerCommand(program, args, flags, typedCommand());
+    const { code, stdout, stderr, isPrivate } = await runPacemakerCommand(
+      program,
+      args,
+      flags,
+      typedCommand(),
+    );
+    if (isPrivate) restrictStandardOutput();
     process.exitCode = code;
     if (before && code === 0) {
       // The tool has already decided whether a stale answer needs a warning.
@@ -197,6 +204,7 @@ export class Pcs extends EditCommand {
     const status = await this.client(flags).status();
     const cib = readXml(formatCib({ header: {}, configuration, status: { nodes: [], tickets: [] } }));
     const [element] = cib.children.filter(({ name }) => name === 'configuration');
+    restrictStandardOutput();
     this.#printBlock(element ? view(element, status) : []);
   }
 

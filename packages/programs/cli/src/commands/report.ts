@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { clusterTimeMs, collectSupportBundle, dayBefore, readTime } from '@holdfast/admin';
+import { clusterTimeMs, collectSupportBundle, dayBefore, readTime, writePrivateFile } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
@@ -60,12 +60,13 @@ async function pack(path: string, name: string, files: ReadonlyMap<string, strin
   try {
     for (const [file, text] of files) {
       mkdirSync(dirname(join(directory, name, file)), { recursive: true });
-      writeFileSync(join(directory, name, file), text, { mode: 0o600 });
+      writePrivateFile(join(directory, name, file), text);
     }
-    // Create the archive readable only by its owner, because logs may contain sensitive data.
-    writeFileSync(path, '', { mode: 0o600 });
-    await promisify(execFile)('tar', ['-czf', path, '-C', directory, name]);
+    const options = { encoding: 'buffer', maxBuffer: Number.POSITIVE_INFINITY } as const;
+    const { stdout } = await promisify(execFile)('tar', ['-czf', '-', '-C', directory, name], options);
+    writePrivateFile(path, stdout);
   } catch (error) {
+    if (error instanceof HoldfastError) throw error;
     const problem = (error as NodeJS.ErrnoException).code ?? String(error);
     throw new HoldfastError('FILE_UNWRITABLE', { path, problem: String(problem) });
   } finally {

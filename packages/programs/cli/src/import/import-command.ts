@@ -1,6 +1,6 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { readInput } from '@holdfast/admin';
+import { readInput, restrictStandardOutput, writePrivateFile } from '@holdfast/admin';
 import { printConfiguration } from '@holdfast/formats';
 import {
   type ForeignFile,
@@ -40,6 +40,7 @@ export abstract class ImportCommand extends HoldfastCommand {
     const { configuration, notes, machines, attributes } = result;
     if (out === undefined) {
       const isShown = process.stdout.isTTY === true || this.jsonEnabled();
+      if (!isShown) restrictStandardOutput();
       const shown = isShown ? withoutSecrets(configuration) : configuration;
       for (const line of formatImportNotes(notes)) this.logToStderr(line);
       this.printLines(printConfiguration(shown).trimEnd());
@@ -47,7 +48,7 @@ export abstract class ImportCommand extends HoldfastCommand {
     }
     const list = formatImportNotes(notes);
     // Fail if the configuration file exists, because the user may have edited it.
-    this.#write(join(out, STATEMENTS), printConfiguration(configuration), 'wx');
+    this.#write(join(out, STATEMENTS), printConfiguration(configuration), { isNew: true });
     for (const { name, text } of sources) this.#write(join(out, name), text);
     this.#write(join(out, 'list.txt'), `${list.join('\n')}\n`);
     if (attributes) this.#write(join(out, ATTRIBUTES), attributes.map(attributeCommand).join(''));
@@ -69,16 +70,15 @@ export abstract class ImportCommand extends HoldfastCommand {
     return { name: path === '-' ? 'standard input' : path, text: await readInput(path) };
   }
 
-  /** Writes a file that only its owner can read, because it may contain passwords. */
-  #write(path: string, text: string, flag = 'w'): void {
+  #write(path: string, text: string, { isNew = false } = {}): void {
+    const unwritable = (problem: string) => new HoldfastError('FILE_UNWRITABLE', { path, problem });
+    if (isNew && existsSync(path)) throw unwritable('the file already exists and may have been edited');
     try {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-      writeFileSync(path, text, { mode: 0o600, flag });
     } catch (error) {
-      const code = (error as NodeJS.ErrnoException).code ?? String(error);
-      const problem = code === 'EEXIST' ? 'the file already exists and may have been edited' : code;
-      throw new HoldfastError('FILE_UNWRITABLE', { path, problem });
+      throw unwritable(String((error as NodeJS.ErrnoException).code));
     }
+    writePrivateFile(path, text, { isNew });
   }
 }
 

@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import {
   advisedActions,
   agentFindings,
@@ -10,7 +9,9 @@ import {
   fetchConfiguration,
   type ProposedChange,
   readInput,
+  restrictStandardOutput,
   secretParameters,
+  writePrivateFile,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { shadowFile } from '@holdfast/crmsh-pcs';
@@ -69,10 +70,12 @@ export async function openSession(
     // Shadow CIBs are created from and committed to the original target, never the current shadow.
     run: (id, argv, pending) =>
       id === 'simulate' ? simulate(argv, pending) : run(id, argv, id === 'configure:copy' ? undefined : file),
-    shown: async (configuration) =>
-      process.stdout.isTTY
-        ? withoutSecrets(configuration, await secretParameters(client, configuration))
-        : configuration,
+    shown: async (configuration) => {
+      if (process.stdout.isTTY)
+        return withoutSecrets(configuration, await secretParameters(client, configuration));
+      restrictStandardOutput();
+      return configuration;
+    },
     secrets: (...configurations) => secretParameters(client, ...configurations),
     fetch: () => fetchConfiguration(client),
     fetchForDisplay: async () => {
@@ -103,7 +106,7 @@ export async function openSession(
       return knownNames(client);
     },
     read: readInput,
-    write: writeText,
+    write: writePrivateFile,
     filter: filterText,
     edit: editText,
   });
@@ -116,17 +119,6 @@ async function isReachable(client: ControlClient): Promise<boolean> {
   } catch (error) {
     if (error instanceof HoldfastError && error.code === 'NOT_CONNECTED') return false;
     throw error;
-  }
-}
-
-function writeText(path: string, text: string): void {
-  try {
-    writeFileSync(path, text);
-  } catch (error) {
-    throw new HoldfastError('FILE_UNWRITABLE', {
-      path,
-      problem: String((error as NodeJS.ErrnoException).code),
-    });
   }
 }
 

@@ -1,13 +1,12 @@
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import { writePrivateFile } from '@holdfast/admin';
 import { printConfiguration } from '@holdfast/formats';
 import type { Configuration } from '@holdfast/model';
-import { replaceFileSync } from '@holdfast/store/files';
 
 export const HISTORY_LINES = 1000;
 const HISTORY = 'shell-history';
-const PRIVATE = { mode: 0o600 };
 
 /** The files of an interactive shell: its history, and a copy of its pending changes that survives any signal. */
 export class ShellFiles {
@@ -24,21 +23,21 @@ export class ShellFiles {
     const load = (file: string): string[] => {
       const all = existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : [];
       const kept = all.slice(-HISTORY_LINES);
-      if (kept.length < all.length) replaceFileSync(file, `${kept.join('\n')}\n`, PRIVATE);
+      if (kept.length < all.length) writePrivateFile(file, `${kept.join('\n')}\n`);
       return kept.reverse();
     };
     return this.#use(HISTORY, load) ?? [];
   }
 
   addToHistory(line: string): void {
-    this.#use(HISTORY, (file) => appendFileSync(file, `${line}\n`, PRIVATE));
+    this.#use(HISTORY, (file) => appendFileSync(file, `${line}\n`, { mode: 0o600 }));
   }
 
   /** Saves the configuration with the pending changes, or deletes the copy if there are none. */
   savePending(configuration: Configuration | undefined): void {
     this.#use(this.#pendingName, (file) =>
       configuration
-        ? replaceFileSync(file, printConfiguration(configuration), PRIVATE)
+        ? writePrivateFile(file, printConfiguration(configuration))
         : rmSync(file, { force: true }),
     );
   }

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { escapeForTerminal, readSimulationInput } from '@holdfast/admin';
+import { escapeForTerminal, readSimulationInput, writePrivateFile } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { formatCib } from '@holdfast/formats';
 import { EXIT, HoldfastError } from '@holdfast/model';
@@ -44,7 +44,9 @@ async function simulate(
   const { information } = await readSimulationInput(request.input, connect);
   const outcome = runSimulation(information, { ...request, pacemakerCompatible: true }, nowSeconds);
   if (inPlace && request.input.kind === 'file' && request.input.path !== '-')
-    writeFileSync(request.input.path, formatCib(outcome.simulation.playback.information));
+    writePrivateFile(request.input.path, formatCib(outcome.simulation.playback.information), {
+      keepsOwner: true,
+    });
   const text = textOf(argv, form, outcome);
   if (outputPath === undefined) print(text);
   else writeFileSync(outputPath, text);

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { readTextFile } from '@holdfast/admin';
+import { readTextFile, writePrivateFile } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { simulateDocument } from '@holdfast/what-if';
 import { parseCrmSimulate } from './crm-simulate-arguments.ts';
@@ -39,7 +39,7 @@ export function runBatch({ folder, out, nowSeconds }: BatchOptions): BatchResult
         ...(now === undefined ? {} : { now }),
       });
       writeFileSync(join(out, `${name}.summary`), texts.summary);
-      writeFileSync(join(out, `${name}.exp`), texts.graph);
+      writePrivateFile(join(out, `${name}.exp`), texts.graph);
       writeFileSync(join(out, `${name}.scores`), texts.scores);
       writeFileSync(join(out, `${name}.dot`), texts.dot);
     } catch (error) {

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import type { SimulationRequest } from '@holdfast/admin';
+import { type SimulationRequest, writePrivateFile } from '@holdfast/admin';
 import { formatActionGraph, formatCib } from '@holdfast/formats';
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
 import {
@@ -28,9 +28,10 @@ function save(simulation: Simulation, { save: files, allActions }: SimulationReq
     allActions ? formatAllActionsDot(graph, simulation.result.state) : formatDot(graph),
   );
   write(files.svg, () => formatSvg(graph));
-  write(files.graph, () => formatActionGraph(graph));
-  write(files.input, () => formatCib(simulation.input));
-  write(files.output, () => formatCib(simulation.playback.information));
+  // Unlike the drawings, these have the parameters of the resources.
+  if (files.graph !== undefined) writePrivateFile(files.graph, formatActionGraph(graph));
+  if (files.input !== undefined) writePrivateFile(files.input, formatCib(simulation.input));
+  if (files.output !== undefined) writePrivateFile(files.output, formatCib(simulation.playback.information));
 }
 
 function write(path: string | undefined, text: () => string): void {

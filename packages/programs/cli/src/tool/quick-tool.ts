@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { restrictStandardOutput, writePrivateFile } from '@holdfast/admin';
 import { liveIntervalMs, PROGRAMS } from '@holdfast/pacemaker-tools';
 import { exitOnBrokenPipe } from '../command/broken-pipe.ts';
 import { cibFileOf, type Destination } from '../command/cib-selection.ts';
@@ -18,10 +19,13 @@ export async function quickTool(
   const isWatched = program === 'crm_mon' && process.stdout.isTTY && cibFileOf(to) === undefined;
   const intervalMs = isWatched ? liveIntervalMs(args) : undefined;
   if (intervalMs !== undefined) return runLiveMonitor(args, to, intervalMs);
-  const { code, stdout, stderr, apart, report } = await runPacemakerCommand(program, args, to);
+  const { code, stdout, stderr, apart, report, isPrivate } = await runPacemakerCommand(program, args, to);
   if (apart) return false;
-  if (report) writeFileSync(report.file, stdout);
-  else process.stdout.write(stdout);
+  if (report) (isPrivate ? writePrivateFile : writeFileSync)(report.file, stdout);
+  else {
+    if (isPrivate) restrictStandardOutput();
+    process.stdout.write(stdout);
+  }
   process.stderr.write(stderr);
   // In a shell session, a successful command must not reset the exit code of an earlier failure.
   if (code !== 0) process.exitCode = code;

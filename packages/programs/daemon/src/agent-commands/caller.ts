@@ -78,14 +78,14 @@ function readEnvironment(text: string): CommandCall['environment'] {
 
 /** Writes the reply to a caller and closes its pipe. */
 export function replyToCaller({ answerTo }: Caller, answer: ToolResult): void {
-  const { code, stdout, stderr, report, apart } = answer;
+  const { code, stdout, stderr, report, apart, isPrivate } = answer;
   const lines = (text: string) => text.split('\n').length - 1;
   const head = [
     apart ? DELEGATE_TO_CLI : code,
     lines(stderr),
     lines(stdout),
     Buffer.byteLength(stdout),
-    report?.everySeconds ?? '',
+    report?.everySeconds ?? (isPrivate ? 'private' : ''),
   ];
   const files = report ? `${report.file}\n${report.pidFile}\n` : '';
   const text = Buffer.from(`${head.join(' ')}\n${stderr}${files}${stdout}`);

@@ -68,6 +68,11 @@ while [ "$errors" -gt 0 ]; do
   printf '%s\n' "$line" >&2
   errors=$((errors - 1))
 done
+# The output may contain secrets. The daemon leaves the file alone, because a hung file system would stop it.
+if [ "$seconds" = private ]; then
+  seconds=
+  [ ! -f /proc/$$/fd/1 ] || chmod go= /proc/$$/fd/1
+fi
 if [ -n "$seconds" ]; then
   # A report in a file. What belongs there is asked for by calls of its own: once, or until somebody ends this.
   IFS= read -r file <&3

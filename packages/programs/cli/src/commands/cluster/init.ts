@@ -1,4 +1,10 @@
-import { isUnconfigured, readCondition, waitForStatus, writeInitialDefaults } from '@holdfast/admin';
+import {
+  isUnconfigured,
+  readCondition,
+  restrictStandardOutput,
+  waitForStatus,
+  writeInitialDefaults,
+} from '@holdfast/admin';
 import { type ControlClient, TOKEN_LIMITS } from '@holdfast/client';
 import { outlastElection } from '@holdfast/model';
 import { Flags } from '@oclif/core';
@@ -131,6 +137,7 @@ export class ClusterInit extends HoldfastCommand {
 
   async #printJoinCommand(client: ControlClient, machines: number, validMs: number): Promise<void> {
     const { token } = await client.token({ machines, validMs });
+    restrictStandardOutput();
     const minutes = Math.floor(validMs / 60_000);
     this.printLines(
       `to add nodes (at most ${machines}), run this on each new host within ` +

@@ -1,3 +1,4 @@
+import { restrictStandardOutput } from '@holdfast/admin';
 import { TOKEN_LIMITS, type TokenAnswer } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { durationFlagOr } from '../../command/duration-flag.ts';
@@ -46,6 +47,7 @@ export class ClusterToken extends HoldfastCommand {
       machines: flags.machines,
       validMs: flags['valid-for'],
     });
+    restrictStandardOutput();
     // Only the join command goes to standard output, so that scripts can capture it.
     const where = flags.machines === 1 ? 'the new host' : `up to ${flags.machines} new hosts`;
     const minutes = Math.floor(flags['valid-for'] / 60_000);

@@ -36,7 +36,7 @@ export class Configure extends EditCommand {
 /** Rejects crmsh commands that act on a draft. @throws HoldfastError USAGE naming the equivalent command */
 function refuseDraftCommand(word: string): void {
   if (!DRAFT_COMMANDS.has(word)) return;
-  const instead = word === 'save' ? 'holdfast configure show > FILE' : `holdfast crm configure ${word}`;
+  const instead = word === 'save' ? 'holdfast configure show --out FILE' : `holdfast crm configure ${word}`;
   throw new HoldfastError('USAGE', {
     problem: `"${word}" is not a configuration statement; use: ${instead}`,
   });

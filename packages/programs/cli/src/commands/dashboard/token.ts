@@ -1,3 +1,4 @@
+import { restrictStandardOutput } from '@holdfast/admin';
 import type { ControlClient, PageTokenReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
@@ -69,6 +70,7 @@ export class DashboardToken extends HoldfastCommand {
       roles: flags.role ?? [],
       validMs: flags.days ?? flags['valid-for'],
     });
+    restrictStandardOutput();
     this.printLines(made.token);
     this.logToStderr(
       `token for ${subject}, valid until ${dayOf(made.expiresAtMs)}; to revoke it: ${this.#revokeCommand(made.id)}`,

@@ -6,6 +6,7 @@ import {
   DatabaseProcedure,
   handOutLogin,
   poolerInstructions,
+  restrictStandardOutput,
 } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
@@ -102,6 +103,7 @@ export class DbCreate extends HoldfastCommand {
         `${id} is ready at ${address}: the primary is on ${state.primary}, and ${state.replicas.join(', ')} replicate`,
       );
     if (!state || adopt !== undefined) return { id, primary: state?.primary };
+    restrictStandardOutput();
     const show = (credentials: Credentials) =>
       this.printLines(
         credentials.password

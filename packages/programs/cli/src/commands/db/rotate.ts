@@ -5,6 +5,7 @@ import {
   handOutLogin,
   parametersOf,
   requireShared,
+  restrictStandardOutput,
 } from '@holdfast/admin';
 import { parseSecretReference } from '@holdfast/model';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
@@ -37,6 +38,7 @@ export class DbRotate extends DatabaseCommand {
         }
         const now = await procedure.require(() => undefined);
         await handOutLogin(procedure, now, { step: 'next-login' }, (credentials) => {
+          restrictStandardOutput();
           connection = connectionString(credentials);
           this.printLines(
             `Move the application to this login. The login ${credentials.login === credentials.database ? `${credentials.login}_2` : credentials.database} works until the next rotation:`,
