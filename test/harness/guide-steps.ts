@@ -5,6 +5,14 @@ import { ROOT } from './paths.ts';
 /** Stands for lines of output that a guide leaves out. */
 export const OMITTED = '...';
 
+/** A guide shows this prompt of `cluster join`. The tests pass the token on standard input, and get no prompt. */
+export const JOIN_PROMPT = 'join token:';
+
+/** Gives the token to a guide's `cluster join`. Other commands stay as they are. */
+export function withToken(command: string, token: string): string {
+  return command.startsWith('holdfast cluster join') ? `echo ${token} | ${command}` : command;
+}
+
 /** A command in a `console` block of a guide, with the output that the guide shows below it. */
 export interface GuideStep {
   /** The node that the prompt names. */
@@ -53,5 +61,7 @@ export function normalizeOutput(output: string): string {
 /** Returns the lines that a guide shows for a step, but that its real output lacks. */
 export function missingLines({ shown }: GuideStep, output: string): string[] {
   const actual = normalizeOutput(output);
-  return shown.filter((line) => line !== OMITTED && !actual.includes(normalizeOutput(line)));
+  return shown.filter(
+    (line) => line !== OMITTED && line !== JOIN_PROMPT && !actual.includes(normalizeOutput(line)),
+  );
 }

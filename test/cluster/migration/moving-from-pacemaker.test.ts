@@ -10,6 +10,7 @@ import {
   SystemdCluster,
   type SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
+import { withToken } from '../../harness/guide-steps.ts';
 import { cibOf, corosyncConf, startPacemaker } from '../../harness/products/pacemaker-machines.ts';
 import { addressOf } from '../../harness/rack/switch.ts';
 import { until } from '../../harness/timing.ts';
@@ -100,14 +101,11 @@ describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster',
     let token = '';
     for (const [, place, command = ''] of section.matchAll(/^ {4}(m\d|each) +(\S.*?)(?: {2,}.*)?$/gm)) {
       const chosen = place === 'each' ? machines : machines.filter(({ name }) => name === place);
-      const line = command
-        .replace('TOKEN', token)
-        .replace('NODE', promoted)
-        .replace('master-ID', 'master-roles');
+      const line = withToken(command, token).replace('NODE', promoted).replace('master-ID', 'master-roles');
       const type = (machine: SystemdContainer): Promise<string> =>
         line === PACEMAKER_STATUS ? allOnline(machine) : machine.type(line);
       const texts = await Promise.all(chosen.map(type));
-      token = /cluster join (\S+)/.exec(texts[0] ?? '')?.[1] ?? token;
+      token = /^holdfast cluster join (\S+)/m.exec(texts[0] ?? '')?.[1] ?? token;
       outputs.push(...texts);
     }
     return outputs;

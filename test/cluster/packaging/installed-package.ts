@@ -7,7 +7,7 @@ import {
   type SystemdCluster,
   type SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
-import { type GuideStep, missingLines, readGuide, stepsOf } from '../../harness/guide-steps.ts';
+import { type GuideStep, missingLines, readGuide, stepsOf, withToken } from '../../harness/guide-steps.ts';
 import { addressOf } from '../../harness/rack/switch.ts';
 import { until } from '../../harness/timing.ts';
 import { buildStandIns } from './stand-in-packages.ts';
@@ -34,8 +34,7 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
 
   /** Runs a command of the tutorial on its host, and compares its output with the tutorial's. */
   async function runStep(step: GuideStep): Promise<string> {
-    const line = step.command
-      .replace('holdfast cluster join TOKEN', joinLine)
+    const line = withToken(step.command, joinLine)
       .replace('shop.crm', '/mnt/shared/shop.crm')
       .replace('apt purge', 'apt-get --yes purge');
     const output = await cluster.machine(step.node).type(line);

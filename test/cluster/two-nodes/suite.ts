@@ -76,18 +76,19 @@ async function setUp(cluster: NamespaceCluster, setup: string): Promise<void> {
   writeFileSync(file, text.join('\n'));
   const key = join(cluster.directory, 'key');
   writeFileSync(key, 'ID SECRET\n');
-  let token = '';
+  const token = join(cluster.directory, 'token');
   for (const step of stepsIn('Set up the cluster')) {
     const { node: name, command } = step;
     if (!names.includes('m3') && (name === 'm3' || command.includes('--witness'))) continue;
     if (setup !== OBJECT && /configure property|cluster tiebreaker/.test(command)) continue;
     const typed = command
-      .replace('TOKEN', token)
+      .replace('cluster join', `$& < ${token}`)
       .replace('shop.crm', file)
       .replace(/s3:\S+/, STORE)
       .replace('FILE', key);
     const output = await runStep(cluster.machine(name), step, typed);
-    token = /cluster join (\S+)/.exec(output)?.[1] ?? token;
+    const [made] = /\bhf1\.\S+/.exec(output) ?? [];
+    if (made) writeFileSync(token, made);
   }
 }
 

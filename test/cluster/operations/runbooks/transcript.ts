@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExpectStatic } from 'vitest';
+import { JOIN_PROMPT, withToken } from '../../../harness/guide-steps.ts';
 import { ROOT } from '../../../harness/paths.ts';
 import { pause, scaled } from '../../../harness/timing.ts';
 
@@ -102,13 +103,21 @@ export class Transcript {
   }
 
   async #type(shell: Shell, { node, command, shown }: Step): Promise<string> {
-    const line = [...this.values].reduce((text, [example, real]) => text.replaceAll(example, real), command);
+    const line = [...this.values].reduce(
+      (text, [example, real]) => text.replaceAll(example, real),
+      withToken(command, 'TOKEN'),
+    );
     const mayFail = MAY_FAIL.test(command) || shown[0]?.startsWith('error:');
     const printed = (await shell(node, mayFail ? line : `${line} || echo ${FAILED}`)).trimEnd();
     if (printed.endsWith(FAILED)) throw new Error(`${node}# ${command}\n${printed}`);
     const [, token] = /^holdfast cluster join (\S+)$/m.exec(printed) ?? [];
     if (token) this.values.set('TOKEN', token);
-    return [...this.values].reduce((text, [example, real]) => text.replaceAll(real, example), printed);
+    // The page shows a terminal, which gets the token without the command, and has a prompt.
+    const asOnTerminal =
+      shown[0] === JOIN_PROMPT
+        ? `${JOIN_PROMPT}\n${printed}`
+        : printed.replace(/^holdfast cluster join (?=\S+$)/m, '');
+    return [...this.values].reduce((text, [example, real]) => text.replaceAll(real, example), asOnTerminal);
   }
 }
 

@@ -12,7 +12,7 @@ const REPLACEMENTS = wordTable<string>({
     '"holdfast cluster check" reports nodes that lack an agent; ' +
     '"holdfast resource why ID" explains why a resource is not running',
   'cluster add':
-    'run "holdfast cluster token" on this node, then run the printed join command on the new host',
+    'run "holdfast cluster token" on this node, then run "holdfast cluster join" on the new host',
   'cluster crash_test': '"holdfast drill" runs a failover test and reports the downtime of resources',
   'cluster copy':
     'use scp for application files; the cluster configuration is replicated to every node automatically',

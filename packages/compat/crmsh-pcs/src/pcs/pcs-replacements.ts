@@ -1,7 +1,6 @@
 import { wordTable } from '../word-table.ts';
 
-const SETUP =
-  'run "holdfast cluster init" on the first host, then run the printed join command on the others';
+const SETUP = 'run "holdfast cluster init" on the first host, then run "holdfast cluster join" on the others';
 
 /** Alternatives to suggest for unsupported pcs commands, keyed by their first one or two arguments. */
 const REPLACEMENTS = wordTable<string>({
@@ -19,11 +18,11 @@ const REPLACEMENTS = wordTable<string>({
   'cluster edit': '"holdfast configure edit"',
   'cluster enable': '"systemctl enable holdfastd"',
   'cluster node':
-    'run "holdfast cluster token" on this node, then run the printed join command on the new host',
+    'run "holdfast cluster token" on this node, then run "holdfast cluster join" on the new host',
   'cluster setup': SETUP,
   'cluster sync': 'no action is needed, because the configuration is replicated to every node automatically',
   'config backup':
-    '"holdfast configure show > FILE"; "holdfast configure versions" lists earlier configuration revisions',
+    '"holdfast configure show --out FILE"; "holdfast configure versions" lists earlier configuration revisions',
   'config restore': '"holdfast configure load replace FILE"',
   host: SETUP,
   'node confirm': '"holdfast node confirm NODE --powered-off --reason TEXT"',

@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { decodeText } from '@holdfast/formats';
 import { HoldfastError, LIMITS } from '@holdfast/model';
+import { TerminalPrompter } from '../example/terminal-prompter.ts';
 
 const STANDARD_INPUT = 'standard input';
 /** The limit of a text is doubled to allow for UTF-16. The decoded text is checked against its own limit later. */
@@ -61,8 +62,16 @@ export function readTextFile(file: string): string {
   return decodeText(readFileBytes(file), file);
 }
 
-/** Reads a token or a key from a file, or for `-` from standard input. @throws HoldfastError USAGE */
-export async function readSecretInput(file: string, what: 'token' | 'key'): Promise<string> {
+/**
+ * Reads a secret from a file, or for `-` from standard input. A terminal prompts for one line and does not show it.
+ * @param what names the secret in the prompt and in errors
+ * @throws HoldfastError USAGE
+ */
+export async function readSecretInput(file: string, what: string): Promise<string> {
+  if (file === '-' && process.stdin.isTTY) {
+    const prompter = new TerminalPrompter();
+    return prompter.ask(`${what}: `, true).finally(() => prompter.close());
+  }
   try {
     return (file === '-' ? await readStandardInput() : readFileBytes(file)).toString('utf8');
   } catch (error) {

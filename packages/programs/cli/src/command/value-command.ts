@@ -1,4 +1,4 @@
-import { type EditResult, restrictStandardOutput, secretParameters } from '@holdfast/admin';
+import { type EditResult, readSecretInput, restrictStandardOutput, secretParameters } from '@holdfast/admin';
 import {
   ConfigurationDraft,
   type ResourceSection,
@@ -19,7 +19,11 @@ export const VALUE_ARGS = {
     options: ['set', 'show', 'delete'],
   }),
   name: Args.string({ description: 'Parameter or attribute name', required: true }),
-  value: Args.string({ description: 'Value to set' }),
+  value: Args.string({
+    description: 'Value to set; without it, a terminal prompts for the value and does not show it',
+    // Otherwise oclif would take standard input for the value.
+    ignoreStdin: true,
+  }),
 };
 
 /** A command that sets, shows or deletes one value of a resource. */
@@ -27,6 +31,10 @@ export abstract class ValueCommand extends EditCommand {
   static override baseFlags = {
     ...EditCommand.baseFlags,
     secrets: Flags.boolean({ description: 'Show passwords even on a terminal', default: false }),
+    'value-file': Flags.string({
+      description: 'Read the value from this file, or "-" for standard input',
+      helpValue: 'FILE',
+    }),
   };
   protected abstract readonly section: ResourceSection;
 
@@ -44,13 +52,26 @@ export abstract class ValueCommand extends EditCommand {
       this.printLines(shown);
       return { value: shown };
     }
-    if (action === 'set' && value === undefined)
-      throw new HoldfastError('USAGE', { problem: 'set requires a value' });
-    const wanted = action === 'set' ? (value ?? '') : null;
+    const wanted = action === 'set' ? await valueToSet(name, value, flags['value-file']) : null;
     const edit = (draft: ConfigurationDraft): void =>
       this.section === 'meta' && wanted !== null
         ? setMetaValue(draft, id, name, wanted)
         : setResourceValue(draft, id, this.section, name, wanted);
     return this.change(flags, edit, 'done');
   }
+}
+
+/** @throws HoldfastError USAGE */
+async function valueToSet(
+  name: string,
+  argument: string | undefined,
+  file: string | undefined,
+): Promise<string> {
+  if (argument !== undefined && file === undefined) return argument;
+  // Standard input is read only on request, because it may be the rest of a script whose variable is unset.
+  if (argument !== undefined || (file === undefined && !process.stdin.isTTY))
+    throw new HoldfastError('USAGE', { problem: 'set requires a value or --value-file, but not both' });
+  const value = (await readSecretInput(file ?? '-', `value of ${name}`)).replace(/\r?\n$/, '');
+  if (value === '') throw new HoldfastError('USAGE', { problem: 'the value is empty' });
+  return value;
 }

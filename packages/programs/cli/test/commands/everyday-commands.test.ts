@@ -354,7 +354,7 @@ test.each([
 });
 
 test.each([
-  ['save x.crm', 'holdfast configure show > FILE'],
+  ['save x.crm', 'holdfast configure show --out FILE'],
   ['set web.target-role Stopped', 'holdfast crm configure set'],
 ])('holdfast configure %s suggests the equivalent command', async (words, replacement) => {
   const { code, err } = await runById('configure', [...words.split(' '), '--file', file]);

@@ -16,12 +16,13 @@ import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { readTiming } from '../../cluster/read-timing.ts';
 import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
+import { tokenLine } from '../../command/join-token.ts';
 
 export class ClusterInit extends HoldfastCommand {
   static override summary = 'Create a cluster with this host as its first node.';
   static override description =
-    'On a newly installed host, the command also writes the node settings and starts the daemon. It prints the join ' +
-    'command for the other hosts, which contains a join token. On a node that is already in this cluster, it only ' +
+    'On a newly installed host, the command also writes the node settings and starts the daemon. It prints a join ' +
+    'token for the other hosts, in the same form as "cluster token". On a node that is already in this cluster, it only ' +
     'completes an init that was interrupted.';
   static override examples = [
     '<%= config.bin %> cluster init --name shop',
@@ -140,10 +141,10 @@ export class ClusterInit extends HoldfastCommand {
     restrictStandardOutput();
     const minutes = Math.floor(validMs / 60_000);
     this.printLines(
-      `to add nodes (at most ${machines}), run this on each new host within ` +
-        `${minutes} minute${minutes === 1 ? '' : 's'}; keep the token secret until then:`,
+      `to add nodes (at most ${machines}), run "holdfast cluster join" on each new host within ` +
+        `${minutes} minute${minutes === 1 ? '' : 's'}, and paste this secret at its prompt:`,
       '',
-      `holdfast cluster join ${token}`,
+      tokenLine(token),
       '',
       'then run on any node: holdfast cluster check',
     );

@@ -7,16 +7,17 @@ import { ownAddressTowards } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { ONLINE_TIMEOUT_MS, waitUntilOnline } from '../../cluster/wait-until-online.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { readToken } from '../../command/read-token.ts';
+import { readToken } from '../../command/join-token.ts';
 
 export class ClusterJoin extends HoldfastCommand {
   static override summary = 'Join this host to a cluster with a join token.';
   static override description =
     'On a newly installed host, the command also writes the node settings and starts the daemon. If TOKEN is ' +
-    'omitted or is "-", the token is read from standard input. This is safer: a token on the command line is saved ' +
+    'omitted or is "-", the token is read from a prompt or standard input. A token on the command line is saved ' +
     'in the shell history, and is briefly visible to other users of this host. On a node that is already in the ' +
     'cluster of the token, the command changes nothing, even if the token has expired.';
   static override examples = [
+    '<%= config.bin %> cluster join',
     'ssh n1 holdfast cluster token | <%= config.bin %> cluster join',
     '<%= config.bin %> cluster join --token-file FILE',
   ];

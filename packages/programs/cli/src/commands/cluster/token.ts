@@ -3,9 +3,13 @@ import { TOKEN_LIMITS, type TokenAnswer } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
+import { tokenLine } from '../../command/join-token.ts';
 
 export class ClusterToken extends HoldfastCommand {
-  static override summary = 'Create a join token and print the join command for new nodes.';
+  static override summary = 'Create a join token for new nodes.';
+  static override description =
+    'A terminal shows the token alone. A file or pipe receives "holdfast cluster join TOKEN", which "cluster join" ' +
+    'also accepts as its input.';
   static override examples = [
     '<%= config.bin %> cluster token --node n4',
     '<%= config.bin %> cluster token --witness',
@@ -48,11 +52,13 @@ export class ClusterToken extends HoldfastCommand {
       validMs: flags['valid-for'],
     });
     restrictStandardOutput();
-    // Only the join command goes to standard output, so that scripts can capture it.
+    // Only the token goes to standard output, so that scripts can capture it.
     const where = flags.machines === 1 ? 'the new host' : `up to ${flags.machines} new hosts`;
     const minutes = Math.floor(flags['valid-for'] / 60_000);
-    this.logToStderr(`run this on ${where} within ${minutes} minute${minutes === 1 ? '' : 's'}:`);
-    this.printLines(`holdfast cluster join ${answer.token}`);
+    this.logToStderr(
+      `run "holdfast cluster join" on ${where} within ${minutes} minute${minutes === 1 ? '' : 's'}, and paste this at its prompt:`,
+    );
+    this.printLines(tokenLine(answer.token));
     return answer;
   }
 }

@@ -1,4 +1,3 @@
-import { createInterface } from 'node:readline/promises';
 import { readSecretInput } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 
@@ -9,19 +8,16 @@ import { HoldfastError } from '@holdfast/model';
  * @throws HoldfastError USAGE if there is no token
  */
 export async function readToken(source: string | undefined): Promise<string> {
-  const path = source ?? '-';
-  const text =
-    path === '-' && process.stdin.isTTY ? await promptForToken() : await readSecretInput(path, 'token');
+  const text = await readSecretInput(source ?? '-', 'join token');
   const token = text.trim().split(/\s+/).at(-1) ?? '';
   if (token === '') throw new HoldfastError('USAGE', { problem: 'no join token was given' });
   return token;
 }
 
-async function promptForToken(): Promise<string> {
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return await terminal.question('join token: ');
-  } finally {
-    terminal.close();
-  }
+/**
+ * Returns the line that hands out a token. A person gets the token alone, because a pasted command would leave it in
+ * the shell's history and the log of sudo. A script gets the command, which it may run or pass to `cluster join`.
+ */
+export function tokenLine(token: string): string {
+  return process.stdout.isTTY ? token : `holdfast cluster join ${token}`;
 }
