@@ -129,6 +129,7 @@ export {
 export { historyLines, storyDetails } from './history/format-history.ts';
 export { incidentListLines, postMortemLines } from './history/format-incidents.ts';
 export { fetchHistoricalState } from './history/historical-state.ts';
+export { withSecretsOf } from './history/present-secrets.ts';
 export { dayBefore, readTime, timeText } from './history/read-time.ts';
 export { statusDifference } from './history/status-difference.ts';
 export { stopRemarksSince } from './history/stop-remarks.ts';

@@ -1,4 +1,5 @@
 import type { HistoryEvent } from '@holdfast/client';
+import { printConfiguration, readConfiguration } from '@holdfast/formats';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { readTime } from '../../../../libraries/admin/src/history/read-time.ts';
 import { ConfigureDiff } from '../../src/commands/configure/diff.ts';
@@ -87,6 +88,27 @@ test('a version can be compared and restored without showing passwords', async (
   expect(server.state.configuration).toEqual(base.configuration);
   expect(dry.out + done.out + diff.out).not.toContain('old');
   expect(await run(ConfigureDiff, 'x')).toMatchObject({ code: 64 });
+});
+
+test('a restore keeps the present secrets, unless the old ones are asked for', async () => {
+  const statements = (secret: string, port: number) => [
+    `primitive db ocf:x:db params password=${secret} environment="PORT=${port} DB_PASSWORD=${secret}" ` +
+      `url=pg://app:${secret}@db:${port}/shop command="serve ${port}"`,
+    `alert chat slack attributes token=${secret} to https://hooks.example.com/${secret}`,
+  ];
+  const configurationOf = (...lines: string[]) => readConfiguration(lines.join('\n'));
+  const printed = () => printConfiguration(server.state.configuration);
+  const gone = 'primitive gone ocf:x:db params password=tulip';
+  const old = configurationOf(...statements('tulip', 1), gone, 'primitive web ocf:x:web');
+  const web = 'primitive web ocf:x:web params password=orchid';
+  server.version = { base: { ...server.state, configuration: old }, changes: [] };
+  for (const each of [...statements('orchid', 2), web]) await runAt(server.socket, Configure, [each]);
+  const { out } = await run(ConfigureRestore, '0');
+  expect(printed()).toBe(printConfiguration(configurationOf(...statements('orchid', 1), gone, web)));
+  expect(out).toMatch(/note: .*password of db.*password of web.*recipient of chat.*--old-secrets/);
+  expect(out).not.toMatch(/tulip|orchid/);
+  expect((await run(ConfigureRestore, '0 --old-secrets')).out).not.toContain('note:');
+  expect(printed()).toBe(printConfiguration(old));
 });
 
 test('a restore removes the first attribute of a node even if the history no longer lists the version', async () => {

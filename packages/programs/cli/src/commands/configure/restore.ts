@@ -5,6 +5,7 @@ import {
   fetchVersion,
   planChange,
   secretParameters,
+  withSecretsOf,
 } from '@holdfast/admin';
 import { type ConfigurationDraft, withProtectionOf } from '@holdfast/formats';
 import {
@@ -14,7 +15,7 @@ import {
   keptRecordNotes,
   withRecordsOf,
 } from '@holdfast/model';
-import { Args } from '@oclif/core';
+import { Args, Flags } from '@oclif/core';
 import { RestoringCommand } from '../../command/restoring-command.ts';
 
 export class ConfigureRestore extends RestoringCommand {
@@ -22,13 +23,20 @@ export class ConfigureRestore extends RestoringCommand {
   static override description =
     'The command first shows the differences, and which resources would stop, start or move. With --dry-run, it ' +
     'changes nothing. A restore creates a new version, so you can undo it too. It does not affect runtime records, ' +
-    'or nodes that were added or removed since that version. It warns first if it would end a maintenance or a standby.';
+    'or nodes that were added or removed since that version. Resources and alerts that still exist keep their present ' +
+    'secrets. It warns first if it would end a maintenance or a standby.';
   static override examples = [
     '<%= config.bin %> configure restore 17 --dry-run',
     '<%= config.bin %> configure restore 17',
   ];
   static override args = {
     version: Args.string({ description: 'Version number from "configure versions"', required: true }),
+  };
+  static override flags = {
+    'old-secrets': Flags.boolean({
+      description: 'Restore the passwords and other secrets of that version too',
+      default: false,
+    }),
   };
 
   override async run(): Promise<EditResult> {
@@ -39,10 +47,18 @@ export class ConfigureRestore extends RestoringCommand {
     const version = await fetchVersion(client, args.version, async () => base);
     const namesAll = now.nodes.every(({ name }) => version.nodes.some((node) => node.name === name));
     const wasMember = namesAll ? () => true : await fetchMembership(client, args.version);
-    const restored = withNodesOf(now, version, wasMember);
+    const isSecret = await secretParameters(client, now, version);
+    const { configuration, kept } = flags['old-secrets']
+      ? { configuration: version, kept: [] }
+      : withSecretsOf(now, version, isSecret);
+    const restored = withNodesOf(now, configuration, wasMember);
     const wanted = withProtectionOf(now, withRecordsOf(now, restored));
-    this.printLines(...configurationDifference(now, wanted, await secretParameters(client, now, wanted)));
+    this.printLines(...configurationDifference(now, wanted, isSecret));
     this.printLines(...keptRecordNotes(restored, wanted).map((note) => `note: ${note}`));
+    if (kept.length > 0)
+      this.printLines(
+        `note: the present secrets are kept in ${kept.join(', ')}; to restore the old ones, add --old-secrets`,
+      );
     const change = diffConfigurations(now, wanted);
     if (!flags['dry-run'] && change.operations.length > 0)
       this.printPreview(await planChange(client, changeToJson(change)));
