@@ -129,6 +129,22 @@ describe('a service', () => {
     await agents.expectCode('service', 'stop', parameters, 0);
   });
 
+  test.skipIf(isMissing({ root: isRoot }, 'another user'))(
+    'is checked as its own user, unless the check names another',
+    async () => {
+      const check = (user: string) => ({
+        command: 'exec sleep 63',
+        user: 'nobody',
+        ready_command: `test "$(id -un)" = ${user}`,
+      });
+      await agents.expectCode('service', 'start', check('nobody'), 0);
+      const { exitReason } = await agents.expectCode('service', 'monitor', check('root'), 1);
+      expect(exitReason).toContain('as nobody (see ready_user)');
+      await agents.expectCode('service', 'monitor', { ...check('root'), ready_user: 'root' }, 0);
+      await agents.expectCode('service', 'stop', check('nobody'), 0);
+    },
+  );
+
   test('rejects invalid parameters', async () => {
     const base = { command: 'true' };
     await agents.expectCode('service', 'validate-all', { ...base, ready_tcp: 'nowhere' }, 6);

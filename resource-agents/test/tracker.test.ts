@@ -1,12 +1,12 @@
 // @module-tag system
 
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ScriptResults } from '../ocf/tracker/script-results.ts';
 import { parseTracks, readHealth } from '../ocf/tracker/tracks.ts';
 import { readIfPresent, recordHeld, resultFile, writeRunFile } from '../shared/processes/run-files.ts';
-import { BuiltAgents } from './built-agents.ts';
+import { BuiltAgents, isMissing, isRoot } from './built-agents.ts';
 
 // test/cluster/migration/keepalived.test.ts compares these agents with keepalived. This file covers the rest.
 const agents = new BuiltAgents();
@@ -111,6 +111,31 @@ test('a check whose user is missing does not run as another user', async () => {
   expect(exitReason).toContain('user no-such-user does not exist');
   expect([existsSync(file('ran')), readIfPresent(resultFile(run, 'b'))]).toEqual([false, 'disabled']);
 });
+
+test.skipIf(isMissing({ root: isRoot }, 'a script of another user'))(
+  'root runs a script that another user can replace only with secure=false',
+  async () => {
+    writeFileSync(file('foreign.sh'), `#!/bin/sh\ntouch ${file('foreign-ran')}\n`, { mode: 0o755 });
+    chownSync(file('foreign.sh'), 65_534, 0);
+    const check = { name: 'f', command: file('foreign.sh'), user: 'root', timeout: '20s' };
+    const refused = await agents.expectCode('track-script', 'start', check, 5);
+    expect(refused.exitReason).toContain('another user can replace it');
+    const notify = { notify_stop: file('foreign.sh'), notify_stop_user: 'root' };
+    await agents.expectCode('tracker', 'start', notify, 0);
+    const { exitReason } = await agents.expectCode(
+      'tracker',
+      'monitor',
+      { ...notify, CRM_meta_interval: '1000' },
+      190,
+    );
+    expect(exitReason).toMatch(/notify_stop is ignored.*another user can replace it/);
+    await agents.expectCode('tracker', 'stop', notify, 0);
+    expect(existsSync(file('foreign-ran'))).toBe(false);
+    await agents.expectCode('track-script', 'start', { ...check, secure: 'false' }, 0);
+    await agents.expectCode('track-script', 'stop', check, 0);
+    expect(existsSync(file('foreign-ran'))).toBe(true);
+  },
+);
 
 /** A notify script that logs its start and its end. Its backup branch lasts until the file `go` exists. */
 function loggingNotify(log: string): Record<string, string> {

@@ -39,7 +39,7 @@ const PARAMETERS = {
     text: 'User',
     longText:
       'User to run the command as. Default: the user of the cluster daemon. Any other user requires the daemon to ' +
-      'run as root. It does not apply to ready_command.',
+      'run as root.',
   }),
   pidfile: parameter.string({
     text: 'PID file',
@@ -57,7 +57,11 @@ const PARAMETERS = {
     text: 'Readiness check command',
     longText:
       'A command that exits with 0 when the service is ready. The start and each monitor run it with /bin/sh, as ' +
-      'the user of the cluster daemon.',
+      'ready_user.',
+  }),
+  ready_user: parameter.string({
+    text: 'User of the readiness check command',
+    longText: 'User to run ready_command as. Default: the user of the command.',
   }),
   ready_tcp: parameter.string({
     text: 'TCP readiness check',
@@ -112,7 +116,8 @@ export const service = defineAgent({
     if (!existsSync(directory)) {
       throw new ArgumentError(`the working directory ${directory} does not exist on this node`);
     }
-    await identityOf(context);
+    const { user, ready_user } = context.parameters;
+    await Promise.all([user, ready_user].map(identityOf));
     const program = /^(?:exec +)?(\/[\w./+-]+)(?: |$)/.exec(context.parameters.command)?.[1];
     if (context.operation === 'validate-all' && program !== undefined && !existsSync(program))
       throw new ArgumentError(`the program ${program} does not exist on this node`);
@@ -138,7 +143,6 @@ export const service = defineAgent({
   },
 
   async start(context) {
-    warnOfImportedCheck(context);
     const supervised = new SupervisedProcess(context);
     startupError = watchForErrorLine(logFileOf(context));
     await supervised.start({
@@ -147,7 +151,7 @@ export const service = defineAgent({
       cwd: context.parameters.directory,
       env: serviceEnvironment(context),
       logFile: logFileOf(context),
-      ...(await identityOf(context)),
+      ...(await identityOf(context.parameters.user)),
     });
     const pid = supervised.find()?.pid;
     let problem: string | undefined;
@@ -167,15 +171,6 @@ export const service = defineAgent({
     await new SupervisedProcess(context).stop({ signal: stopSignalOf(context), graceMs });
   },
 });
-
-/**
- * Warns about a check that `import keepalived` wrote before version 0.10.0, whose `user` has no effect. Changing its
- * user in an upgrade could make it fail on every node, for example because of files that it has created as root.
- */
-function warnOfImportedCheck({ parameters: { command, user, ready_command }, log }: Context): void {
-  if (command !== 'exec sleep infinity' || user === undefined || ready_command === undefined) return;
-  log('warn', `ready_command runs as the daemon's user, not as ${user}: import the keepalived files again`);
-}
 
 function stopSignalOf(context: Context): NodeJS.Signals {
   const { stop_signal } = context.parameters;
@@ -212,8 +207,7 @@ function serviceEnvironment(context: Context): Record<string, string | undefined
   };
 }
 
-async function identityOf(context: Context): Promise<Identity> {
-  const { user } = context.parameters;
+async function identityOf(user: string | undefined): Promise<Identity> {
   if (user === undefined) return {};
   const identity = await identityOfUser(user);
   if (identity.uid === process.getuid?.()) return {};
@@ -225,9 +219,19 @@ async function identityOf(context: Context): Promise<Identity> {
 function readinessProblem(context: Context): Promise<string | undefined> {
   requireValidChecks(context);
   const timeoutMs = Math.max(1, Math.min(context.parameters.ready_timeout, context.remainingMs));
-  return serviceProblem(context.parameters, timeoutMs, (file, args, env) =>
-    context.run(file, args, { timeoutMs, env }),
-  );
+  const { user, ready_user = user } = context.parameters;
+  return serviceProblem(context.parameters, timeoutMs, async (file, args, env) => {
+    const { code, stderr } = await context.run(file, args, {
+      timeoutMs,
+      env,
+      ...(await identityOf(ready_user)),
+    });
+    // A check that lacks a permission seldom says whose.
+    return {
+      code,
+      stderr: ready_user === undefined ? stderr : `as ${ready_user} (see ready_user): ${stderr}`,
+    };
+  });
 }
 
 function requireValidChecks({ parameters }: Context): void {

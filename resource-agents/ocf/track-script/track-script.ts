@@ -38,7 +38,7 @@ const PARAMETERS = {
   }),
   secure: parameter.boolean({
     text: 'Refuse a root script that other users can replace',
-    default: false,
+    default: true,
     reloadable,
   }),
   interval: parameter.time({ text: 'Time between the starts of two runs', default: 1000, reloadable }),

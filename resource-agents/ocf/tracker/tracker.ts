@@ -4,6 +4,7 @@ import {
   type AgentContext,
   AgentError,
   defineAgent,
+  EXIT_CODE,
   NotConfiguredError,
   NotInstalledError,
   parameter,
@@ -13,7 +14,7 @@ import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
 import { canonicalAddress } from '../../shared/network/network.ts';
 import { keeperState, startKeeper } from '../../shared/processes/keeper-process.ts';
 import { heldFile, readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
-import { resolveScript, type Script } from '../../shared/scripts/script.ts';
+import { ReplaceableScriptError, resolveScript, type Script } from '../../shared/scripts/script.ts';
 import { parseTracks, type Track } from './tracks.ts';
 
 const reloadable = true;
@@ -82,7 +83,7 @@ const PARAMETERS = {
   }),
   secure: parameter.boolean({
     text: 'Refuse root scripts that other users can replace',
-    default: false,
+    default: true,
     reloadable,
   }),
 };
@@ -137,7 +138,12 @@ export const tracker = defineAgent({
   },
 
   async monitor(context) {
-    return keeperState(context);
+    const state = keeperState(context);
+    const refusal =
+      state === 'running' && context.intervalMs > 0 && readIfPresent(fileOf(context, 'refusal'));
+    // A failure would take the virtual IP away, and a line in the log would go unnoticed.
+    if (refusal) throw new AgentError(refusal, EXIT_CODE.degraded);
+    return state;
   },
 
   start: startTracker,
@@ -159,7 +165,7 @@ export const tracker = defineAgent({
 
   async stop(context) {
     await new SupervisedProcess(context).stop({ graceMs: STOP_GRACE_MS });
-    rmSync(fileOf(context, 'reload'), { force: true });
+    for (const suffix of ['reload', 'refusal']) rmSync(fileOf(context, suffix), { force: true });
     const { attribute } = context.parameters;
     if (attribute === undefined) return;
     // A failed stop would get the node fenced, which a stale score does not justify.
@@ -212,6 +218,7 @@ function tracksOf({ parameters: { track } }: Context): Track[] {
 async function scriptsOf(context: Context): Promise<Record<string, Script>> {
   const { parameters } = context;
   const scripts: Record<string, Script> = {};
+  rmSync(fileOf(context, 'refusal'), { force: true });
   for (const name of SCRIPTS) {
     const command = parameters[name];
     if (command === undefined) continue;
@@ -219,7 +226,9 @@ async function scriptsOf(context: Context): Promise<Record<string, Script>> {
       scripts[name] = await resolveScript(context, command, parameters[`${name}_user`], parameters.secure);
     } catch (error) {
       if (!(error instanceof NotInstalledError)) throw error;
-      context.log('error', `${name} is ignored on this node: ${error.message}`);
+      const problem = `${name} is ignored on this node: ${error.message}`;
+      context.log('error', problem);
+      if (error instanceof ReplaceableScriptError) writeRunFile(fileOf(context, 'refusal'), problem);
     }
   }
   return scripts;

@@ -1,7 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { realpathSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { type AgentContext, NotInstalledError } from '@holdfast/agent-sdk';
+import { isReplaceable } from '@holdfast/executor/host';
 import { KEEPALIVED_STOP } from '@holdfast/model';
 
 /** A command, with the user and the only group that it runs as. */
@@ -13,6 +12,8 @@ export interface Script {
   /** Whether it is a shell script that ends with `RESIGN_SIGNAL` instead of stopping keepalived. */
   readonly stopsKeepalived?: boolean;
 }
+
+export class ReplaceableScriptError extends NotInstalledError {}
 
 /** The user that keepalived runs scripts as, if it exists and no other is configured. */
 const DEFAULT_USER = 'keepalived_script';
@@ -41,7 +42,7 @@ IFS=:; for each in $PATH; do test -f "$each/$1" && test -x "$each/$1" && printf 
 /**
  * Resolves the user of a command, and makes the checks that keepalived makes before it accepts a script.
  * @param user `USER` or `USER:GROUP`
- * @param isSecure whether the rules of keepalived's `enable_script_security` apply
+ * @param isSecure whether to refuse a root script that another user can replace
  * @throws NotInstalledError if keepalived would not run the script
  */
 export async function resolveScript(
@@ -50,7 +51,7 @@ export async function resolveScript(
   user: string | undefined,
   isSecure: boolean,
 ): Promise<Script> {
-  const script = { command, ...(await resolveUser(context, user, isSecure)) };
+  const script = { command, ...(await resolveUser(context, user)) };
   // A lone redirection, such as `</dev/tcp/HOST/PORT`, has no program.
   if (/^[<>]/.test(command)) return script;
   const options = { ...idsOf(script), cwd: '/', env: { HOLDFAST_SCRIPT: command } };
@@ -59,8 +60,10 @@ export async function resolveScript(
   const [program] = command.split(' ');
   if (code === 1) throw new NotInstalledError(`${program} is missing, or its user cannot run it`);
   if (code !== 0) throw new Error(`cannot look up ${program}: the shell exited with code ${code}`);
-  if (isSecure && (script.uid === 0 || script.gid === 0) && ![path, realpathSync(path)].every(isProtected))
-    throw new NotInstalledError(`${program} would run as root, but another user can replace it`);
+  if (isSecure && (script.uid === 0 || script.gid === 0) && (await isReplaceable(path)))
+    throw new ReplaceableScriptError(
+      `${program} would run as root, but another user can replace it; correct that, or set secure=false`,
+    );
   return script;
 }
 
@@ -86,13 +89,11 @@ function idsOf({ uid, gid }: Script): { uid?: number; gid?: number } {
 async function resolveUser(
   context: AgentContext,
   user: string | undefined,
-  isSecure: boolean,
 ): Promise<{ uid: number; gid: number }> {
   const [name = '', group] = (user ?? DEFAULT_USER).split(':');
   const account = await lookUp(context, 'passwd', name);
   if (account === undefined) {
-    if (user !== undefined || isSecure)
-      throw new NotInstalledError(`user ${name} does not exist on this node`);
+    if (user !== undefined) throw new NotInstalledError(`user ${name} does not exist on this node`);
     return { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
   }
   const gid = group === undefined ? account[3] : (await lookUp(context, 'group', group))?.[2];
@@ -106,13 +107,4 @@ async function lookUp(context: AgentContext, database: string, name: string): Pr
   if (code === 2) return undefined;
   if (code !== 0) throw new Error(`getent ${database} ${name} exited with code ${code}`);
   return stdout.trim().split(':');
-}
-
-/** Returns true if only root can change a file and the directories above it. */
-function isProtected(path: string): boolean {
-  const found = statSync(path);
-  const isSticky = found.isDirectory() && (found.mode & 0o1000) !== 0;
-  const isWritable = (found.mode & (found.gid === 0 ? 0o002 : 0o022)) !== 0;
-  if (found.uid !== 0 || (isWritable && !isSticky)) return false;
-  return dirname(path) === path || isProtected(dirname(path));
 }

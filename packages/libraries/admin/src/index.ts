@@ -62,6 +62,7 @@ export {
   databaseAsJson,
   parametersOf,
   readDatabases,
+  valueIn,
 } from './database/read-databases.ts';
 export { reinitReplica } from './database/restart-instance.ts';
 export {

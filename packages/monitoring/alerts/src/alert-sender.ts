@@ -58,8 +58,8 @@ export class AlertSender {
       sequence: this.#sequence,
       numberOf: (node) => nodeNumber(seen, node),
     });
-    const { path: file, timeoutMs, timestampFormat } = target;
-    return runner.run({ file, environment, timeoutMs, timestampFormat });
+    const { path: file, timeoutMs, timestampFormat, isSecure } = target;
+    return runner.run({ file, environment, timeoutMs, timestampFormat, isSecure });
   }
 
   #runBuiltIn(

@@ -23,6 +23,8 @@ export interface AlertTarget {
   readonly attributes: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
   readonly timestampFormat: string;
+  /** Whether root refuses the agent if another user can replace it. */
+  readonly isSecure: boolean;
   /** Whether every node delivers each event, as in Pacemaker, instead of only one node. */
   readonly everyMember: boolean;
   /** Whether the recipient gets incidents. It then selects no events. */
@@ -61,6 +63,7 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
       attributes,
       timeoutMs: Math.min(MAX_TIMEOUT_MS, Math.max(MIN_TIMEOUT_MS, timeoutMs)),
       timestampFormat: meta['timestamp-format'] ?? TIMESTAMP_FORMAT,
+      isSecure: parseBoolean(meta.secure ?? 'true') !== false,
       everyMember: parseBoolean(meta['every-member'] ?? 'false') === true,
       getsIncidents,
       selects: getsIncidents ? () => false : selection(alert),

@@ -11,6 +11,8 @@ export interface AlertRun {
   readonly maxOutputBytes?: number;
   /** Whether the program prints its own error message, to which exit code 1 adds nothing. @default false */
   readonly printsErrors?: boolean;
+  /** Whether root refuses a program that another user can replace. @default false */
+  readonly isSecure?: boolean;
   /** Receives the program's standard output before the run resolves. */
   readonly onOutput?: (stdout: string) => void;
   /** The date(1) format of CRM_alert_timestamp, which is built from the _epoch and _usec variables. @default unset */

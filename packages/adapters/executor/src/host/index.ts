@@ -2,6 +2,7 @@
 
 export { arpDestination, arpRequest, arpSender } from './arp-packets.ts';
 export { isExecutable } from './is-executable.ts';
+export { isReplaceable } from './is-replaceable.ts';
 export {
   type FilterInstruction,
   interfaceIndex,

@@ -38,6 +38,17 @@ describe('an alert agent', () => {
     expect(await run('true', '%s')).toBeUndefined();
   });
 
+  test.runIf(process.getuid?.() === 0)('is not run by root if another user can replace it', async () => {
+    const file = join(directory, 'foreign');
+    writeFileSync(file, '#!/bin/sh\n');
+    chmodSync(file, 0o777);
+    const call = { file, environment, timeoutMs: 20_000 };
+    expect(await runner.run({ ...call, isSecure: true })).toContain('another user can replace it');
+    expect(await runner.run(call)).toBeUndefined();
+    chmodSync(file, 0o755);
+    expect(await runner.run({ ...call, isSecure: true })).toBeUndefined();
+  });
+
   test('passes its standard output to the caller, apart from the error message', async () => {
     const outputs: string[] = [];
     const onOutput = (stdout: string) => void outputs.push(stdout);

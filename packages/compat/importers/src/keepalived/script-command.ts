@@ -8,7 +8,7 @@ import { hasOpenQuote, type KeepalivedStatement, tokenizeLine } from './parse-ke
 export interface ScriptDefaults {
   /** `USER` or `USER:GROUP`. */
   readonly user: string | undefined;
-  readonly secure: 'true' | undefined;
+  readonly secure: 'true' | 'false';
 }
 
 /** The import outcome of a command for which `commandWords` returns undefined. */
@@ -25,7 +25,8 @@ export function readScriptDefaults(
   const globals = new BlockReader(new BlockReader(all, report).entries('global_defs'), report);
   const user = globals.take('script_user', ['kept', 'the default user of the scripts on this node']);
   const secure = globals.take('enable_script_security', ['kept', 'converted to the parameter "secure"']);
-  return { user: userOf(user), secure: secure && 'true' };
+  // With that setting, keepalived runs no script rather than fall back to root.
+  return { user: userOf(user) ?? (secure && 'keepalived_script'), secure: secure ? 'true' : 'false' };
 }
 
 /** Converts the arguments `USER [GROUP]` to the value of a user parameter. */

@@ -73,8 +73,8 @@ function reportEntity(entity: Entity, cluster: ImportedCluster, report: ReportCh
   } else if (entity.kind === 'alert') {
     report(
       entity.value.attributes['id'] ?? '',
-      'the program runs as root, and only one node sends each event: set the meta attribute every-member=true if ' +
-        'every node must send it (docs/monitoring.md)',
+      'the program runs as root, unless another user can replace it, and only one node sends each event: set the ' +
+        'meta attribute every-member=true if every node must send it (docs/monitoring.md)',
     );
   }
 }

@@ -4,6 +4,7 @@ import { Flags } from '@oclif/core';
 import { checkCluster } from '../../cluster/check-cluster.ts';
 import { checkFenceKinds } from '../../cluster/check-fence-kinds.ts';
 import { checkSbdTimeouts } from '../../cluster/check-sbd.ts';
+import { checkScriptUsers } from '../../cluster/check-script-users.ts';
 import { checkFenceTimeouts } from '../../cluster/check-timing.ts';
 import type { Finding } from '../../cluster/finding.ts';
 import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
@@ -73,6 +74,8 @@ export class ClusterCheck extends PreviewableCommand {
     const hosts = status.nodes.flatMap(({ name, witness }) => (witness ? [] : name));
     if (configuration)
       findings.push(...checkFenceKinds(configuration, hosts), ...(await checkSbdTimeouts(configuration)));
+    const versions = machines.machines.map(({ version }) => version);
+    if (configuration) findings.push(...checkScriptUsers(configuration, versions));
     if (trial && configuration) findings.push(...checkFenceTimeouts(trial, configuration));
     for (const finding of findings) this.#printFinding(finding);
     if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;

@@ -1,0 +1,53 @@
+import { valueIn } from '@holdfast/admin';
+import {
+  alertSettings,
+  type Configuration,
+  compareVersions,
+  type Primitive,
+  primitivesOf,
+} from '@holdfast/model';
+import type { Finding } from './finding.ts';
+
+/** The first version that runs a check as the user of its service, and refuses root scripts that others can replace. */
+const VERSION = '0.14.0';
+const PROTECT =
+  'on each node, make sure that only root can change a program that root runs, and its directories';
+
+/** Until the last node is upgraded, names the checks and scripts that the upgrade may stop from working. */
+export function checkScriptUsers(
+  { resources, templates, alerts }: Configuration,
+  versions: readonly string[],
+): Finding[] {
+  if (versions.every((each) => compareVersions(each, VERSION) >= 0)) return [];
+  const findings: Finding[] = [];
+  const add = (text: string, action: string) =>
+    findings.push({ level: 'advice', subject: 'versions', text, action });
+  for (const { id, template, ...own } of resources.flatMap(primitivesOf)) {
+    const base = templates.find((each) => each.id === template);
+    const { provider, type }: Pick<Primitive, 'provider' | 'type'> = base ?? own;
+    if (provider !== 'holdfast') continue;
+    const params = [...own.params, ...(base?.params ?? [])];
+    const value = (name: string) => valueIn(params, name);
+    const user = value('user') ?? 'root';
+    if (type === 'service' && user !== 'root' && value('ready_command') && !value('ready_user'))
+      add(
+        `from ${VERSION} on, the ready_command of ${id} runs as ${user} instead of root, and ${id} fails if it cannot`,
+        `try the command as ${user}; if it needs root, set ready_user=root`,
+      );
+    const hasScript = params.some(({ pairs }) =>
+      pairs.some(({ name = '' }) => /^(command$|notify)/.test(name)),
+    );
+    if ((type === 'track-script' || type === 'tracker') && hasScript && !value('secure'))
+      add(
+        `from ${VERSION} on, ${id} ignores a root script that another user can replace`,
+        `${PROTECT}, or set secure=false`,
+      );
+  }
+  for (const alert of alerts)
+    if (alert.attributes.path?.startsWith('/') && !alertSettings(alert, undefined).meta.secure)
+      add(
+        `from ${VERSION} on, the alert ${alert.attributes.id} fails if another user can replace its program`,
+        `${PROTECT}, or set meta secure=false`,
+      );
+  return findings;
+}

@@ -1,0 +1,23 @@
+import { readConfiguration } from '@holdfast/formats';
+import { expect, test } from 'vitest';
+import { checkScriptUsers } from '../../src/cluster/check-script-users.ts';
+
+const configuration = readConfiguration(`
+rsc_template app ocf:holdfast:service params user=app
+primitive affected @app params command=serve ready_command=check
+primitive decided @app params command=serve ready_command=check ready_user=root
+primitive as-root ocf:holdfast:service params command=serve ready_command=check
+primitive check ocf:holdfast:track-script params name=a command=/srv/check
+primitive imported ocf:holdfast:track-script params name=b command=/srv/check secure=false
+primitive quiet ocf:holdfast:tracker params attribute=a
+alert program /srv/alert
+alert chat slack to https://hooks.example.com/x`);
+
+test('the scripts that an upgrade may stop are named until the last node is upgraded', () => {
+  expect(checkScriptUsers(configuration, ['0.14.0', '0.13.0']).map(({ text }) => text)).toEqual([
+    expect.stringContaining('of affected runs as app'),
+    expect.stringContaining('check ignores a root script'),
+    expect.stringContaining('the alert program fails'),
+  ]);
+  expect(checkScriptUsers(configuration, ['0.14.0'])).toEqual([]);
+});
