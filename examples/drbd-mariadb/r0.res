@@ -1,12 +1,17 @@
-# Install as /etc/drbd.d/r0.res on both nodes, with your own disk, node names and addresses.
+# Install as /etc/drbd.d/r0.res with mode 0600 on both nodes, with your own disk, secret, node names and addresses.
 # Also add "cmd-timeout-long 0;" to the global section of /etc/drbd.d/global_common.conf.
 resource r0 {
   device /dev/drbd0;
   disk /dev/vg/db;
   meta-disk internal;
 
-  # A write is complete only when both nodes have it.
-  net { protocol C; }
+  net {
+    # A write is complete only when both nodes have it.
+    protocol C;
+    # The peers authenticate each other. Put in the output of "openssl rand -hex 16", the same on both nodes.
+    cram-hmac-alg sha256;
+    shared-secret "SECRET";
+  }
 
   # A primary that loses its peer suspends I/O until the handler has made sure that the peer cannot be promoted.
   disk { fencing resource-and-stonith; }

@@ -3,10 +3,10 @@ needs='redis-server /usr/lib/ocf/resource.d/heartbeat/redis'
 address=10.77.2.100
 config=/srv/cache.conf
 active=cache-address
-ask='timeout 2 redis-cli -h 10.77.2.100 incr asked | grep -q "^[0-9]"'
+ask='REDISCLI_AUTH=caches timeout 2 redis-cli -h 10.77.2.100 incr asked | grep -q "^[0-9]"'
 
 prepare() {
   install -d -o redis /srv/cache
-  printf '%s\n' 'bind * -::*' 'protected-mode no' 'dir /srv/cache' 'appendonly yes' \
-    'user default on nopass ~* &* +@all -client|pause' > $config
+  printf '%s\n' 'bind * -::*' 'requirepass caches' 'masterauth caches' 'dir /srv/cache' 'appendonly yes' \
+    'user default on >caches ~* &* +@all -client|pause' > $config
 }
