@@ -86,14 +86,14 @@ describe('commands on a CIB file', () => {
     expect(text()).not.toContain('standby');
   });
 
-  it('change the file immediately and preserve its schema, status section and permissions', async () => {
+  it('change the file immediately, preserve its schema and status section, and make it private', async () => {
     chmodSync(file, 0o640);
     expect(await run(Configure, 'primitive', 'db', 'ocf:heartbeat:Dummy')).toMatchObject({ code: 0 });
     expect(await run(NodeStandby, 'n2')).toMatchObject({ code: 0 });
     expect(text()).toMatch(/<cib [^>]*validate-with="pacemaker-3.9"[^>]*epoch="6" num_updates="0"/);
     expect(text()).toContain('<primitive id="db"');
     expect(text()).toContain('id="web_last_failure_0"');
-    expect(statSync(file).mode & 0o777).toBe(0o640);
+    expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 
   it('report the state stored in the file', async () => {
