@@ -62,6 +62,7 @@ export {
   databaseAsJson,
   parametersOf,
   readDatabases,
+  valueIn,
 } from './database/read-databases.ts';
 export { reinitReplica } from './database/restart-instance.ts';
 export {
@@ -111,6 +112,7 @@ export {
 } from './example/place-in-cluster.ts';
 export { type Example, readExample } from './example/read-example.ts';
 export { TerminalPrompter } from './example/terminal-prompter.ts';
+export { restrictStandardOutput, writePrivateFile } from './file/private-output.ts';
 export { configurationDifference } from './history/configuration-difference.ts';
 export {
   fetchMembership,
@@ -128,6 +130,7 @@ export {
 export { historyLines, storyDetails } from './history/format-history.ts';
 export { incidentListLines, postMortemLines } from './history/format-incidents.ts';
 export { fetchHistoricalState } from './history/historical-state.ts';
+export { withSecretsOf } from './history/present-secrets.ts';
 export { dayBefore, readTime, timeText } from './history/read-time.ts';
 export { statusDifference } from './history/status-difference.ts';
 export { stopRemarksSince } from './history/stop-remarks.ts';
