@@ -248,7 +248,9 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
   });
 
   test('keeps the replicas through a change of the replication password', async () => {
-    await query(primary, "alter user holdfast@'%' identified by 'changed'");
+    const hosts = await query(primary, "select host from mysql.user where user = 'holdfast'");
+    const accounts = hosts.split('\n').map((host) => `holdfast@'${host}' identified by 'changed'`);
+    await query(primary, `alter user ${accounts.join(', ')}`);
     await pause(1000);
     for (const replica of replicas) await query(replica, 'stop slave io_thread');
     await prints(primary, 'status', 'Access denied');
@@ -260,7 +262,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
     await primary.holdfast('resource param db set replication_password again');
     await pause(5000);
     await query(await recovered(), 'select 1');
-    await replicas[0].exec('mariadb', '-h127.0.0.1', '-uholdfast', '-pagain', '-e', 'select 1');
+    await replicas[0].exec('mariadb', `-h${primary.name}`, '-uholdfast', '-pagain', '-e', 'select 1');
     expect(namespaceCluster.machines.filter(isSetAside)).toEqual([]);
   });
 
