@@ -15,6 +15,7 @@ export { configurationTestOf, hasKnownServer } from './systemd/configuration-tes
 export { hasLoadedDropIn } from './systemd/drop-in.ts';
 export { runningSystemctl } from './systemd/known-units.ts';
 export { isPackageManagerRunning } from './systemd/package-manager.ts';
+export { asUserOf } from './systemd/unit-checks.ts';
 export { GUARD_FILE, guardedNames, UnitGuards } from './systemd/unit-guard.ts';
 export { guardedAgentOf, unitOf } from './systemd/unit-name.ts';
 export {

@@ -1,8 +1,9 @@
 import { parseDurationMs } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
-import type { ProcedureContext } from '../agents/invocation.ts';
 import { invalidCheckIn, serviceProblem } from '../host/service-checks.ts';
 import { Interruption } from './systemctl-session.ts';
+import type { UnitOperation } from './unit-operation.ts';
+import type { UnitProperties } from './unit-properties.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 
@@ -15,12 +16,20 @@ export function invalidUnitCheck({ attributes }: AgentRun): string | undefined {
 }
 
 /** Runs the checks that the resource's parameters name, and returns why its service does not answer. */
-export async function unansweredCheck(run: AgentRun, context: ProcedureContext): Promise<string | undefined> {
+export async function unansweredCheck({
+  run,
+  context,
+  session,
+  name,
+}: UnitOperation): Promise<string | undefined> {
   const invalid = invalidCheckIn(run.attributes);
   if (invalid !== undefined) return invalid;
   const configuredMs = parseDurationMs(run.attributes.ready_timeout ?? '') ?? DEFAULT_TIMEOUT_MS;
   const timeoutMs = Math.max(1, Math.min(configuredMs, context.remainingMs()));
-  const problem = await serviceProblem(run.attributes, timeoutMs, async (file, args, env) => {
+  const problem = await serviceProblem(run.attributes, timeoutMs, async (shell, words, env) => {
+    const { ready_user: User } = run.attributes;
+    const owner = User === undefined ? (await session.read(name)).unit : { User, Group: '' };
+    const [file = shell, ...args] = asUserOf(owner, [shell, ...words]);
     const report = await context.check({
       file,
       args,
@@ -28,7 +37,27 @@ export async function unansweredCheck(run: AgentRun, context: ProcedureContext):
       timeoutMs,
     });
     if (report.cancelled || report.error !== undefined) throw new Interruption(report);
-    return { code: report.timedOut ? undefined : report.code, stderr: report.stderr };
+    return {
+      code: report.timedOut ? undefined : report.code,
+      stderr: `${owner.User && `as ${owner.User} (see ready_user): `}${report.stderr}`,
+    };
   });
   return problem && `readiness check failed: ${problem}`;
+}
+
+/** A check reads files that the unit's user may be able to write, so it must have no more rights than that user. */
+export function asUserOf(
+  { User, Group }: Pick<UnitProperties, 'User' | 'Group'>,
+  command: readonly string[],
+): readonly string[] {
+  if (User === '' || User === 'root') return command;
+  return [
+    '/bin/sh',
+    '-c',
+    'u=$1 g=${2:-$(id -g -- "$1")}; shift 2; exec setpriv --reuid="$u" --regid="$g" --init-groups -- "$@"',
+    'sh',
+    User,
+    Group,
+    ...command,
+  ];
 }

@@ -102,7 +102,7 @@ async function prepareTimer(operation: UnitOperation, tree: UnitTree): Promise<v
 async function awaitAnswer(operation: UnitOperation, started: UnitOutcome): Promise<UnitOutcome> {
   const { name, session } = operation;
   for (let outcome = started; ; ) {
-    const problem = await unansweredCheck(operation.run, operation.context);
+    const problem = await unansweredCheck(operation);
     if (problem === undefined) return outcome;
     await session.pause(problem);
     outcome = outcomeOfStart(await session.read(name));
@@ -261,9 +261,7 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
       return { rcCode: OCF.degraded, problem: `a package manager has stopped ${name}` };
     if (verdict.rcCode !== OCF.ok && !isUpgraded) return { ...verdict, mainPid };
     const problem =
-      verdict.rcCode === OCF.ok
-        ? await unansweredCheck(operation.run, operation.context)
-        : `${name} is being upgraded`;
+      verdict.rcCode === OCF.ok ? await unansweredCheck(operation) : `${name} is being upgraded`;
     if (problem === undefined) return { ...verdict, mainPid };
     // A service that has just been restarted by hand or by a package's script needs time to listen.
     const isNew = units.some((each) => hasJob(each) || activeForMs(each) < run.timeoutMs);

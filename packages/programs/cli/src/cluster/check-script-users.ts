@@ -24,12 +24,13 @@ export function checkScriptUsers(
     findings.push({ level: 'advice', subject: 'versions', text, action });
   for (const { id, template, ...own } of resources.flatMap(primitivesOf)) {
     const base = templates.find((each) => each.id === template);
-    const { provider, type }: Pick<Primitive, 'provider' | 'type'> = base ?? own;
-    if (provider !== 'holdfast') continue;
+    const { class: standard, provider, type }: Pick<Primitive, 'class' | 'provider' | 'type'> = base ?? own;
+    const isUnit = standard === 'systemd' || standard === 'service';
+    if (provider !== 'holdfast' && !isUnit) continue;
     const params = [...own.params, ...(base?.params ?? [])];
     const value = (name: string) => valueIn(params, name);
-    const user = value('user') ?? 'root';
-    if (type === 'service' && user !== 'root' && value('ready_command') && !value('ready_user'))
+    const user = isUnit ? 'the user of its unit' : (value('user') ?? 'root');
+    if ((isUnit || type === 'service') && user !== 'root' && value('ready_command') && !value('ready_user'))
       add(
         `from ${VERSION} on, the ready_command of ${id} runs as ${user} instead of root, and ${id} fails if it cannot`,
         `try the command as ${user}; if it needs root, set ready_user=root`,

@@ -7,6 +7,7 @@ rsc_template app ocf:holdfast:service params user=app
 primitive affected @app params command=serve ready_command=check
 primitive decided @app params command=serve ready_command=check ready_user=root
 primitive as-root ocf:holdfast:service params command=serve ready_command=check
+primitive unit systemd:app params ready_command=check
 primitive check ocf:holdfast:track-script params name=a command=/srv/check
 primitive imported ocf:holdfast:track-script params name=b command=/srv/check secure=false
 primitive quiet ocf:holdfast:tracker params attribute=a
@@ -16,6 +17,7 @@ alert chat slack to https://hooks.example.com/x`);
 test('the scripts that an upgrade may stop are named until the last node is upgraded', () => {
   expect(checkScriptUsers(configuration, ['0.14.0', '0.13.0']).map(({ text }) => text)).toEqual([
     expect.stringContaining('of affected runs as app'),
+    expect.stringContaining('of unit runs as the user of its unit'),
     expect.stringContaining('check ignores a root script'),
     expect.stringContaining('the alert program fails'),
   ]);

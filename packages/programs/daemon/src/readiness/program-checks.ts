@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
 import {
+  asUserOf,
   configurationTestOf,
   createdDirectories,
   environmentFilesOf,
@@ -165,20 +166,6 @@ async function judged(reason: string, output: string, storage: AbsentStorage): P
   return !storage.isAny || (lacksOwnFile && !storage.isAnywhere)
     ? unready(reason)
     : unchecked(ON_MOVING_STORAGE);
-}
-
-/** A test reads files that the unit's user may be able to write, so it must have no more rights than that user. */
-function asUserOf({ User, Group }: UnitProperties, command: readonly string[]): readonly string[] {
-  if (User === '' || User === 'root') return command;
-  return [
-    '/bin/sh',
-    '-c',
-    'u=$1 g=${2:-$(id -g -- "$1")}; shift 2; exec setpriv --reuid="$u" --regid="$g" --init-groups -- "$@"',
-    'sh',
-    User,
-    Group,
-    ...command,
-  ];
 }
 
 async function run(
