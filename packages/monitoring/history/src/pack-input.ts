@@ -1,7 +1,12 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { type ClusterInformation, secretTest, withoutSecrets } from '@holdfast/model';
-import { noteHiddenParameters, withoutSecretDigests } from './secret-digests.ts';
+import {
+  type ClusterInformation,
+  noteHiddenParameters,
+  secretTest,
+  withoutSecretDigests,
+  withoutSecrets,
+} from '@holdfast/model';
 
 /** List elements serialized per step, which takes a few milliseconds. */
 const BATCH_SIZE = 50;

@@ -161,6 +161,7 @@ export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';
 export * from './status/poison-pill.ts';
 export * from './status/restrictions.ts';
+export * from './status/secret-digests.ts';
 export * from './status/ticket-lapse.ts';
 export * from './tracked-checks.ts';
 export { describeUnitRisk, isOwnUnit, UNIT_RISK_KINDS, type UnitRisk } from './unit-risk.ts';

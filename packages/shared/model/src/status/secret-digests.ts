@@ -1,15 +1,12 @@
-import {
-  type Configuration,
-  HIDDEN_VALUE,
-  type NodeState,
-  type OperationRecord,
-  primitivesOf,
-  ResolvedResources,
-  type Resource,
-  redactValue,
-  resourceIdOf,
-  type SecretTest,
-} from '@holdfast/model';
+import type { Configuration } from '../configuration/configuration.ts';
+import { primitivesOf } from '../configuration/primitives-of.ts';
+import { ResolvedResources } from '../configuration/resolved-resources.ts';
+import type { Resource } from '../configuration/resource.ts';
+import { resourceIdOf } from '../values/instance-id.ts';
+import type { SecretTest } from '../values/secret-names.ts';
+import { HIDDEN_VALUE, redactValue } from '../values/secret-values.ts';
+import type { NodeState } from './cluster-status.ts';
+import type { OperationRecord } from './operation-record.ts';
 
 /** Adds the names of the hidden parameters of each primitive in these resources to `found`. */
 export function noteHiddenParameters(
