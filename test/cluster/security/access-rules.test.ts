@@ -71,7 +71,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('access rules', () => {
       [['pcs', 'resource', 'failcount', 'show'], /No failcounts/],
       [['tool', 'crm_mon', '--as-xml', '--inactive'], /<resource id="web"/],
       [['tool', 'cibadmin', '-Q'], /<primitive id="web".*<node_state/s],
-      [['tool', 'crm_resource', '-r', 'db', '-g', 'command'], /sleep 1000/],
+      [['tool', 'crm_resource', '-r', 'db', '-g', 'command'], /exec sleep \*{6}/],
       [['tool', 'crm_attribute', '-G', '-n', 'enable-acl'], /value=true/],
     ] as const) {
       const { code, stdout, stderr } = as('games', ...args);

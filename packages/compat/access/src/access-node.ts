@@ -115,3 +115,10 @@ export function elementsIn(node: AccessNode, name?: string): AccessNode[] {
   const inside = node.childNodes.flatMap((child) => elementsIn(child, name));
   return name === undefined || node.nodeName === name ? [node, ...inside] : inside;
 }
+
+/** Returns whether an element has this name, or is inside one that has it. */
+export function isInside(node: AccessNode, section: string): boolean {
+  for (let at: AccessNode | null = node; at !== null; at = at.parentElement)
+    if (at.nodeName === section) return true;
+  return false;
+}

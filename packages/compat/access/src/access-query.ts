@@ -1,12 +1,26 @@
 import type { ChangeOperation, EntityKey } from '@holdfast/model';
-import type { StateAnswer, StatusReport } from '@holdfast/protocol';
+import type {
+  PreviewAnswer,
+  StateAnswer,
+  StatusReport,
+  TransitionAnswer,
+  VersionReport,
+} from '@holdfast/protocol';
 import type { Permission } from './access-rules.ts';
 
 /** A user who is subject to ACLs, with their permissions. */
 export interface RestrictedUser {
   readonly user: string;
   readonly permissions: readonly Permission[];
+  /** The parameters that agents mark as private. Queries about values need them. */
+  readonly privateNames?: readonly string[];
 }
+
+/** An answer with a whole configuration, which only a user who may read everything can request. */
+export type WholeAnswer =
+  | { readonly kind: 'preview'; readonly value: PreviewAnswer }
+  | { readonly kind: 'transition'; readonly value: TransitionAnswer }
+  | { readonly kind: 'version'; readonly value: VersionReport };
 
 /** An authorization query about one user and one configuration. */
 export type AccessQuery =
@@ -18,6 +32,10 @@ export type AccessQuery =
     }
   /** Authorizes a change. The result is its operations, with any parts that the user cannot see restored. */
   | { readonly kind: 'change'; readonly operations: readonly ChangeOperation[] }
+  /** Like `change`, but for a preview, which needs no permission to write. */
+  | { readonly kind: 'trial'; readonly operations: readonly ChangeOperation[] }
+  /** Requests the answer without what the user may not see. The result is null if nothing is hidden. */
+  | WholeAnswer
   /** Authorizes the operations that set or delete a permanent node attribute. */
   | {
       readonly kind: 'attribute';

@@ -1,4 +1,4 @@
-import type { AccessNode } from './access-node.ts';
+import { type AccessNode, isInside } from './access-node.ts';
 import type { EffectivePermissions } from './effective-permissions.ts';
 
 /**
@@ -42,12 +42,6 @@ function refusedNew(node: AccessNode, after: EffectivePermissions): string | und
     if (problem !== undefined) return problem;
   }
   return undefined;
-}
-
-function isInside(node: AccessNode, section: string): boolean {
-  for (let at: AccessNode | null = node; at !== null; at = at.parentElement)
-    if (at.nodeName === section) return true;
-  return false;
 }
 
 function sameAttributes(old: AccessNode, next: AccessNode): boolean {

@@ -6,14 +6,17 @@ import {
   entityId,
   entityKey,
   HoldfastError,
+  hiddenPartsOf,
   resourceIdOf,
   revisionedConfiguration,
   revisionedConfigurationText,
+  secretTest,
 } from '@holdfast/model';
 import { type AccessNode, elementsIn } from './access-node.ts';
 import type { AccessQuery, AccessVerdict, RestrictedUser } from './access-query.ts';
 import { cibTree, configurationIn } from './cib-tree.ts';
 import { EffectivePermissions } from './effective-permissions.ts';
+import { harmlessAnswer } from './harmless-answers.ts';
 import { isFullyReadable } from './hidden-parts.ts';
 import { permittedAttribute, permittedOperations } from './permitted-change.ts';
 import { validateAclXpaths } from './validate-acl-xpaths.ts';
@@ -27,22 +30,36 @@ const RESOURCE_ELEMENTS: ReadonlySet<string> = new Set(['primitive', 'template',
 /** Evaluates one authorization query. Takes about a second for thousands of resources. */
 export function evaluateAccess(
   configuration: Configuration,
-  { permissions }: RestrictedUser,
+  { permissions, privateNames = [] }: RestrictedUser,
   query: AccessQuery,
 ): AccessVerdict {
+  const isSecret = secretTest(privateNames);
   try {
     switch (query.kind) {
-      case 'configuration':
-        return visibleConfiguration(new EffectivePermissions(cibTree(configuration), permissions), query);
+      case 'configuration': {
+        const rights = new EffectivePermissions(cibTree(configuration), permissions, isSecret);
+        const isWhole =
+          rights.mayWriteConfiguration() ||
+          (isFullyReadable(rights, rights.root) && hiddenPartsOf(configuration, isSecret).length === 0);
+        return isWhole ? { kind: 'answer', value: null } : visibleConfiguration(rights, query);
+      }
+      case 'preview':
+      case 'transition':
+      case 'version': {
+        const seesAll = new EffectivePermissions(cibTree(configuration), permissions).mayWriteConfiguration();
+        return { kind: 'answer', value: seesAll ? null : harmlessAnswer(query, isSecret) };
+      }
+      case 'trial':
+        return permittedOperations(configuration, query, permissions, isSecret);
       case 'change':
         if (query.operations.some(isAboutDrills)) {
           const rights = new EffectivePermissions(cibTree(configuration), permissions);
           if (checkGlobalRight(rights, { kind: 'all', right: 'write' }).kind !== 'answer')
             return refused('create or change drills');
         }
-        return permittedOperations(configuration, query.operations, permissions);
+        return permittedOperations(configuration, query, permissions, isSecret);
       case 'attribute':
-        return permittedAttribute(configuration, query, permissions);
+        return permittedAttribute(configuration, query, permissions, isSecret);
       case 'xpaths':
         validateAclXpaths(query.rules);
         return { kind: 'answer', value: null };
@@ -54,7 +71,7 @@ export function evaluateAccess(
         return { kind: 'answer', value: seesAll ? query.status : visibleStatus(query.status, rights) };
       }
       case 'state': {
-        const value = visibleState(query.state, configuration, permissions);
+        const value = visibleState(query.state, configuration, permissions, isSecret);
         return value ? { kind: 'answer', value } : refused('read the cluster status');
       }
       case 'all':
@@ -83,7 +100,6 @@ function refused(problem: string): AccessVerdict {
 }
 
 function visibleConfiguration(rights: EffectivePermissions, query: Query<'configuration'>): AccessVerdict {
-  if (isFullyReadable(rights, rights.root)) return { kind: 'answer', value: null };
   const visible = rights.visible();
   if (visible === undefined) return refused('read the configuration');
   const configuration = configurationIn(visible);

@@ -1,5 +1,6 @@
 import type { XmlOutput } from '@holdfast/formats';
-import type { AccessNode } from './access-node.ts';
+import { HIDDEN_VALUE } from '@holdfast/model';
+import { type AccessNode, elementsIn } from './access-node.ts';
 import type { EffectivePermissions } from './effective-permissions.ts';
 
 /**
@@ -11,7 +12,8 @@ export function withHiddenParts(
   real: AccessNode,
   wanted: XmlOutput,
 ): XmlOutput {
-  const attributes = rights.mayRead(real) ? wanted.attributes : Object.fromEntries(real.values);
+  const isKept = !rights.mayRead(real) || isMaskedCopy(rights, real, wanted);
+  const attributes = isKept ? Object.fromEntries(real.values) : wanted.attributes;
   const known = childrenByKey(real);
   const children = wanted.children.map((child) => {
     const same = known.get(keyOf(child));
@@ -37,6 +39,7 @@ export function statedHiddenPart(
   wanted: XmlOutput,
 ): AccessNode | undefined {
   if (!rights.mayRead(real) && (rights.visible(real) === undefined || !isPlaceholder(wanted))) return real;
+  if (rights.mayRead(real) && rights.isMasked(real) && !isMaskedCopy(rights, real, wanted)) return real;
   const known = childrenByKey(real);
   for (const child of wanted.children) {
     const same = known.get(keyOf(child));
@@ -44,6 +47,13 @@ export function statedHiddenPart(
     if (stated) return stated;
   }
   return undefined;
+}
+
+/** Returns true for an element that is stated as a reader sees it. Without agent metadata, that is a bare placeholder. */
+function isMaskedCopy(rights: EffectivePermissions, real: AccessNode, { attributes }: XmlOutput): boolean {
+  const shown = rights.harmlessAttributes(real);
+  const names = Object.keys({ ...shown, ...attributes });
+  return names.every((name) => attributes[name] === shown[name] || attributes[name] === HIDDEN_VALUE);
 }
 
 /** Returns true for an element that was reduced to its id. The parser fills in required attributes, as a node's name. */
@@ -54,6 +64,26 @@ function isPlaceholder({ attributes }: XmlOutput): boolean {
 /** Returns whether the user may read the element and all its descendants. */
 export function isFullyReadable(rights: EffectivePermissions, node: AccessNode): boolean {
   return rights.mayRead(node) && node.childNodes.every((child) => isFullyReadable(rights, child));
+}
+
+/** Returns whether the user sees the element and all its descendants with their whole values. */
+export function isFullyShown(rights: EffectivePermissions, node: AccessNode): boolean {
+  return isFullyReadable(rights, node) && !elementsIn(node).some((each) => rights.isMasked(each));
+}
+
+/** Adds the comments of a stored object to its new form. A filtered configuration has none, so they would be lost. */
+export function withCommentsOf<T>(stored: unknown, next: T): T {
+  if (typeof stored !== 'object' || stored === null || typeof next !== 'object' || next === null) return next;
+  if (Array.isArray(next)) {
+    const list: readonly { readonly id?: string }[] = Array.isArray(stored) ? stored : [];
+    const byId = new Map(list.map((each) => [each.id, each]));
+    // The filter gives ids to the blocks that have none, so those are matched by their position.
+    const unnamed = (at: number) => (list[at]?.id === undefined ? list[at] : undefined);
+    return next.map((each, at) => withCommentsOf((each.id && byId.get(each.id)) || unnamed(at), each)) as T;
+  }
+  const old = stored as Readonly<Record<string, unknown>>;
+  const entries = Object.entries(next).map(([key, value]) => [key, withCommentsOf(old[key], value)]);
+  return { ...(old.comments ? { comments: old.comments } : {}), ...Object.fromEntries(entries) } as T;
 }
 
 function outputOf(node: AccessNode): XmlOutput {

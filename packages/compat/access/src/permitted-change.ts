@@ -4,8 +4,13 @@ import {
   type ChangeOperation,
   type Configuration,
   type Entity,
+  entitiesOf,
+  entityKey,
+  findMaskedValues,
   HoldfastError,
+  objectsIn,
   revisionedConfiguration,
+  type SecretTest,
 } from '@holdfast/model';
 import { AccessNode, elementsIn } from './access-node.ts';
 import type { AccessQuery, AccessVerdict } from './access-query.ts';
@@ -13,7 +18,7 @@ import type { Permission } from './access-rules.ts';
 import { cibTree } from './cib-tree.ts';
 import { nameOf, refusedEdit } from './edit-check.ts';
 import { EffectivePermissions } from './effective-permissions.ts';
-import { isFullyReadable, statedHiddenPart, withHiddenParts } from './hidden-parts.ts';
+import { isFullyShown, statedHiddenPart, withCommentsOf, withHiddenParts } from './hidden-parts.ts';
 
 /**
  * Authorizes a change and returns its operations, with any parts that the user cannot see restored. Refuses the whole
@@ -22,17 +27,36 @@ import { isFullyReadable, statedHiddenPart, withHiddenParts } from './hidden-par
  */
 export function permittedOperations(
   configuration: Configuration,
-  wanted: readonly ChangeOperation[],
+  { kind, operations: wanted }: Extract<AccessQuery, { kind: 'change' | 'trial' }>,
   permissions: readonly Permission[],
+  isSecret: SecretTest,
 ): AccessVerdict {
-  const before = new EffectivePermissions(cibTree(configuration), permissions);
+  const before = new EffectivePermissions(cibTree(configuration), permissions, isSecret);
+  const seesAll = before.mayWriteConfiguration();
+  const stored = new Map(entitiesOf(configuration).map((each) => [entityKey(each), each]));
   const operations: ChangeOperation[] = [];
   for (const operation of wanted) {
-    const restored = restoreHiddenParts(operation, before);
+    if (seesAll || operation.kind === 'delete') {
+      operations.push(operation);
+      continue;
+    }
+    const restored = restoreHiddenParts(operation.entity, before);
     if (restored instanceof AccessNode) return { kind: 'refused', problem: `change ${nameOf(restored)}` };
-    operations.push(restored);
+    const old = stored.get(entityKey(restored));
+    // The user's preview has no digests of hidden values, so it would not show the restart.
+    if (kind === 'trial' && old && parametersOf(old) !== parametersOf(restored))
+      return { kind: 'refused', problem: 'preview a change of parameters' };
+    operations.push({ ...operation, entity: withCommentsOf(old, restored) });
   }
+  if (kind === 'trial') return { kind: 'answer', value: operations };
   return permittedEdit(configuration, operations, { before, permissions });
+}
+
+function parametersOf(entity: Entity): string {
+  const pairs = objectsIn(objectsIn(entity).map(({ params }) => params)).filter(
+    ({ name }) => name !== undefined,
+  );
+  return JSON.stringify(pairs.map(({ name, value }) => `${name}=${value}`).sort());
 }
 
 /**
@@ -44,12 +68,13 @@ export function permittedAttribute(
   configuration: Configuration,
   { node, name, operations }: Extract<AccessQuery, { kind: 'attribute' }>,
   permissions: readonly Permission[],
+  isSecret: SecretTest,
 ): AccessVerdict {
-  const before = new EffectivePermissions(cibTree(configuration), permissions);
+  const before = new EffectivePermissions(cibTree(configuration), permissions, isSecret);
   const isHidden = elementsIn(before.root, 'node')
     .filter(({ values }) => values.get('uname') === node)
     .flatMap((each) => elementsIn(each, 'nvpair'))
-    .some((pair) => pair.values.get('name') === name && !before.mayRead(pair));
+    .some((pair) => pair.values.get('name') === name && (!before.mayRead(pair) || before.isMasked(pair)));
   if (isHidden) return { kind: 'refused', problem: `change attribute ${name} of node ${node}` };
   return permittedEdit(configuration, operations, { before, permissions });
 }
@@ -74,24 +99,21 @@ function permittedEdit(
   return { kind: 'answer', value: operations };
 }
 
-/** Returns the operation with the parts that the user cannot see, or the hidden element for which it states values. */
-function restoreHiddenParts(
-  operation: ChangeOperation,
-  rights: EffectivePermissions,
-): ChangeOperation | AccessNode {
-  if (operation.kind === 'delete') return operation;
-  const { entity } = operation;
+/** Returns the entity with the parts that the user cannot see, or the hidden element for which it states values. */
+function restoreHiddenParts(entity: Entity, rights: EffectivePermissions): Entity | AccessNode {
   const wanted = elementOf(entity);
   // The comparison of the two documents matches elements by name and id too.
   const real = findNode(rights.root, wanted);
-  if (real === undefined || isFullyReadable(rights, real)) return operation;
+  // Pacemaker's tools mask even the values that the user may write, so such an entity may have placeholders too.
+  if (real === undefined || (isFullyShown(rights, real) && findMaskedValues(entity).length === 0))
+    return entity;
   const stated = statedHiddenPart(rights, real, wanted);
   if (stated) return stated;
   const restored = withHiddenParts(rights, real, wanted);
   const wrapped = WRAPPERS[entity.kind];
   const source = wrapped === undefined ? restored : { name: wrapped, attributes: {}, children: [restored] };
   const [whole] = readEntities(toXmlElement(source), { upgrade: false });
-  return { ...operation, entity: whole ?? entity };
+  return whole ?? entity;
 }
 
 /** Entity kinds that `formatEntity` wraps in their section element. */

@@ -1,17 +1,20 @@
 import { formatCib, readXml } from '@holdfast/formats';
 import {
   type Configuration,
+  harmlessData,
   isPrivateAttribute,
   type NodeState,
   ownershipSubject,
   primitivesOf,
   type ResourceHistory,
+  type SecretTest,
 } from '@holdfast/model';
 import type { StateAnswer } from '@holdfast/protocol';
 import { type AccessNode, elementsIn } from './access-node.ts';
 import type { Permission } from './access-rules.ts';
 import { configurationIn } from './cib-tree.ts';
 import { EffectivePermissions } from './effective-permissions.ts';
+import { harmlessInformation } from './harmless-answers.ts';
 import { isFullyReadable } from './hidden-parts.ts';
 
 /** Matches the name of a fail count, failure time or promotion score, and captures the resource. */
@@ -26,6 +29,7 @@ export function visibleState(
   state: StateAnswer,
   stored: Configuration,
   permissions: readonly Permission[],
+  isSecret: SecretTest,
 ): StateAnswer | undefined {
   const { information, isCurrent } = state;
   // Deleted resources that are still stopping are omitted, because the rules that protected them may be deleted too.
@@ -40,8 +44,12 @@ export function visibleState(
       templates: templates.filter(isStored),
     },
   };
-  const rights = new EffectivePermissions(readXml(formatCib(document)), permissions);
-  if (isFullyReadable(rights, rights.root)) return { ...state, information: document };
+  const rights = new EffectivePermissions(readXml(formatCib(document)), permissions, isSecret);
+  if (isFullyReadable(rights, rights.root))
+    return {
+      ...state,
+      information: rights.mayWriteConfiguration() ? document : harmlessInformation(document, isSecret),
+    };
   const tree = rights.visible();
   if (tree === undefined) return undefined;
   const configuration = configurationIn({
@@ -55,7 +63,8 @@ export function visibleState(
   const elements = new Map(readable('node_state').map((each) => [each.values.get('uname'), each]));
   const nodes = information.status.nodes.flatMap((node) => {
     const element = elements.get(node.name);
-    return element ? [visibleNode(node, element, rights, hidden)] : [];
+    const transientAttributes = harmlessData(node.transientAttributes, isSecret);
+    return element ? [visibleNode({ ...node, transientAttributes }, element, rights, hidden)] : [];
   });
   const tickets = new Set(readable('ticket_state').map(({ id }) => id));
   const seesHeader = rights.mayRead(rights.root);

@@ -104,7 +104,8 @@ function cibadmin(cib: string, ...args: string[]) {
 
 function effectivePermissionsOf(cib: string, rules = cib): EffectivePermissions {
   const permissions = permissionsOf(parseCib(rules).configuration, { user: 'games', groups: [] });
-  return new EffectivePermissions(readXml(cib), permissions);
+  // Pacemaker shows a password to every reader. `hidden-values.test.ts` tests that difference.
+  return new EffectivePermissions(readXml(cib), permissions, () => false);
 }
 
 describe.runIf(INSTALLED)("ACLs have the same meaning as in Pacemaker's cibadmin", () => {

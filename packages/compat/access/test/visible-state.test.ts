@@ -1,5 +1,5 @@
 import { readConfiguration } from '@holdfast/formats';
-import type { NodeState } from '@holdfast/model';
+import { isSecretName, type NodeState } from '@holdfast/model';
 import type { StateAnswer } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import type { Permission } from '../src/access-rules.ts';
@@ -58,7 +58,7 @@ const state: StateAnswer = {
 
 function visible(...rules: readonly (readonly [Permission['kind'], string])[]) {
   const permissions = rules.map(([kind, xpath], at) => ({ id: `rule-${at}`, kind, xpath }));
-  return visibleState(state, readConfiguration(STORED), permissions);
+  return visibleState(state, readConfiguration(STORED), permissions, isSecretName);
 }
 
 test('a denied resource leaves no definition, history or attribute, and no digest is shown', () => {
@@ -89,7 +89,7 @@ primitive web ocf:acme:secret params port=81 password=hunter2 op monitor interva
   const information = { ...state.information, configuration: readConfiguration(text) };
   const permissions = [{ id: 'rule', kind: 'read', xpath: "//nvpair[@name='port']" }] as const;
   const seen = JSON.stringify(
-    visibleState({ ...state, information }, information.configuration, permissions),
+    visibleState({ ...state, information }, information.configuration, permissions, isSecretName),
   );
   for (const port of ['80', '81', '82']) expect(seen).toContain(`"value":"${port}"`);
   expect(seen).not.toMatch(/acme|secret|hunter2|"7s"/);

@@ -6,10 +6,11 @@ import {
   type EntityKind,
   entityId,
   HIDDEN_IN_AUDIT,
+  harmlessData,
+  hiddenPartsOf,
   parseSecretReference,
   type SecretTest,
   secretValuesOf,
-  withoutSecrets,
 } from '@holdfast/model';
 
 /** Maximum number of lines in the audit record of a change. The log has the full change. */
@@ -35,7 +36,7 @@ export function changeDifference(
   const lines = touched.slice(0, MAX_ENTITIES).flatMap(({ kind, id }) => {
     const [old, next] = [find(before, kind, id), find(after, kind, id)];
     const name = `${kind} ${id}`;
-    const [was, is] = [secretValuesOf(old, isSecret), secretValuesOf(next, isSecret)];
+    const [was, is] = [secretsOf(old, isSecret), secretsOf(next, isSecret)];
     secrets.push(...[...is, ...was].filter((each) => was.has(each) !== is.has(each)).slice(0, MAX_SECRETS));
     if (next === undefined) return old === undefined ? [] : [`${name} deleted`];
     return [...(old === undefined ? [`${name} new`] : []), ...valueDifferences(name, old, next, isSecret)];
@@ -71,6 +72,11 @@ export function touchedBetween(before: Configuration, after: Configuration): Tou
   });
 }
 
+/** The recorded command may have any hidden part as an argument of its own. */
+function secretsOf(entity: unknown, isSecret: SecretTest): Set<string> {
+  return new Set([...secretValuesOf(entity, isSecret), ...hiddenPartsOf(entity, isSecret)]);
+}
+
 function find(configuration: Configuration, kind: EntityKind, id: string): unknown {
   const values: readonly unknown[] = configuration[ENTITY_LISTS[kind]];
   return values.find((value) => entityId({ kind, value } as Entity) === id);
@@ -79,7 +85,7 @@ function find(configuration: Configuration, kind: EntityKind, id: string): unkno
 function valueDifferences(name: string, before: unknown, after: unknown, isSecret: SecretTest): string[] {
   const [old, next] = [valuesOf(before), valuesOf(after)];
   const [oldShown, nextShown] = [before, after].map((each) =>
-    valuesOf(withoutSecrets(each, isSecret, HIDDEN_IN_AUDIT)),
+    valuesOf(harmlessData(each, isSecret, HIDDEN_IN_AUDIT)),
   );
   const paths = [...new Set([...old.keys(), ...next.keys()])].filter(
     (path) => old.get(path) !== next.get(path),

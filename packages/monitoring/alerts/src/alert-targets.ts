@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import {
   alertSettings,
+  harmlessValue,
   isHttpAlert,
   parseBoolean,
   parseDurationMs,
@@ -72,7 +73,7 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
 export function shownRecipient({ path, recipient }: AlertTarget): string | null {
   if (recipient === undefined) return null;
   if (parseSecretReference(recipient)) return recipient;
-  if (!isHttpAlert(path)) return redactUrl(recipient);
+  if (!isHttpAlert(path) && !/^https?:/i.test(recipient)) return harmlessValue('recipient', recipient);
   // In a malformed URL, the host cannot be told from the password and the path.
   const href = URL.canParse(recipient) ? new URL(recipient).href : '';
   return /^https?:/.test(href) ? redactUrl(href) : '(invalid URL)';

@@ -23,7 +23,7 @@ import { DrillRun, reportOf, restorePlacement } from './drill-run.ts';
 import { countProcesses, killService } from './kill-service.ts';
 import type { OutOfBandRunner } from './out-of-band-runner.ts';
 import { prepareDrill } from './prepare-drill.ts';
-import { probeOf } from './probes.ts';
+import { probeOf, shownProbe } from './probes.ts';
 
 export interface DrillCoordinatorOptions {
   readonly seen: Cluster;
@@ -114,7 +114,15 @@ export class DrillCoordinator {
       typeof phase === 'string'
         ? phase
         : `${runner} is not responding: another node will restore the previous state`;
-    const about = { id, resource, kind, probe, by: `${by.user}@${by.host}`, runner, beganAtMs };
+    const about = {
+      id,
+      resource,
+      kind,
+      probe: shownProbe(probe),
+      by: `${by.user}@${by.host}`,
+      runner,
+      beganAtMs,
+    };
     return { running: { ...about, phase: description }, planned };
   }
 
@@ -342,7 +350,8 @@ export class DrillCoordinator {
 
 function plannedDrill(name: string, { by, handledMs, ...entry }: CalendarRecord): PlannedDrill | undefined {
   const nextMs = nextTime(entry.when, entry.zone, Math.max(handledMs, Date.now()));
-  return nextMs === undefined ? undefined : { ...entry, name, by: `${by.user}@${by.host}`, nextMs };
+  const probe = shownProbe(entry.probe);
+  return nextMs === undefined ? undefined : { ...entry, probe, name, by: `${by.user}@${by.host}`, nextMs };
 }
 
 function ownZone(): string {

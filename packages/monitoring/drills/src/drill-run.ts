@@ -13,6 +13,7 @@ import { type DrillActions, edited } from './drill-actions.ts';
 import { DrillLifecycle } from './drill-machine.ts';
 import { drillRecords, withRunning } from './drill-records.ts';
 import { healthProblem, resourcesIn } from './prepare-drill.ts';
+import { shownProbe } from './probes.ts';
 import { ServiceWatch, type ServiceWatchOptions } from './service-watch.ts';
 
 export interface DrillRunOptions {
@@ -74,7 +75,9 @@ export class DrillRun {
     this.#watch.start();
     try {
       if (!(await this.#until(async () => this.#watch.isUpFor(STEADY_MS / 2), TIMEOUTS_MS.first)))
-        refuse(`${record.resource} is not responding to the probe ${record.probe} from ${record.runner}`);
+        refuse(
+          `${record.resource} is not responding to the probe ${shownProbe(record.probe)} from ${record.runner}`,
+        );
       await actions.edit((before) => {
         const { running } = drillRecords(before);
         // This drill's own record is no conflict: it is present if the response to an earlier attempt was lost.
@@ -264,7 +267,16 @@ export function reportOf(
   { id, resource, kind, probe, by, runner, beganAtMs, forecast }: DrillRecord,
   result: Outcome & Partial<Pick<DrillReport, 'silences' | 'differences'>>,
 ): DrillReport {
-  const known = { id, resource, kind, probe, by: `${by.user}@${by.host}`, runner, beganAtMs, forecast };
+  const known = {
+    id,
+    resource,
+    kind,
+    probe: shownProbe(probe),
+    by: `${by.user}@${by.host}`,
+    runner,
+    beganAtMs,
+    forecast,
+  };
   return { ...known, tookMs: Date.now() - beganAtMs, silences: [], differences: [], ...result };
 }
 

@@ -1,6 +1,6 @@
 import { request as requestHttp } from 'node:http';
 import { connect } from 'node:net';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, harmlessValue } from '@holdfast/model';
 import type { AlertRunner } from '@holdfast/ports';
 import type { ServiceWatchOptions } from './service-watch.ts';
 
@@ -34,6 +34,14 @@ export function probeOf(text: string, { runner, monitor }: ProbeRunners): Servic
     refuse(`invalid probe "${text}": expected HOST:PORT, a URL or a command`);
   }
   return { question: (signal) => probePort(host, Number(port), signal) };
+}
+
+/** Returns what reports and lists may show of a probe. */
+export function shownProbe(text: string): string {
+  const command = COMMAND.exec(text)?.[1];
+  return command === undefined
+    ? harmlessValue('probe', text)
+    : `command: ${harmlessValue('command', command)}`;
 }
 
 function refuse(problem: string): never {

@@ -2,10 +2,10 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import {
   type ClusterInformation,
+  harmlessData,
   noteHiddenParameters,
   secretTest,
   withoutSecretDigests,
-  withoutSecrets,
 } from '@holdfast/model';
 
 /** List elements serialized per step, which takes a few milliseconds. */
@@ -14,7 +14,7 @@ const BATCH_SIZE = 50;
 const MAX_BYTES = 256 * 1024 * 1024;
 
 /**
- * Serializes the policy engine's input in steps, without parameters that look secret or are marked private.
+ * Serializes the policy engine's input in steps, with only the harmless parts of its values.
  * @param described the private names from agent metadata; operation records have them only once a resource has run
  */
 export function* writeInput(
@@ -27,7 +27,7 @@ export function* writeInput(
   for (const [name, values] of Object.entries(configuration)) {
     const pieces: string[] = [];
     for (let from = 0; from < values.length; from += BATCH_SIZE) {
-      const some = withoutSecrets<readonly unknown[]>(values.slice(from, from + BATCH_SIZE), isSecret);
+      const some = harmlessData<readonly unknown[]>(values.slice(from, from + BATCH_SIZE), isSecret);
       pieces.push(JSON.stringify(some).slice(1, -1));
       yield;
     }
@@ -45,7 +45,7 @@ export function* writeInput(
   }
   const nodes: string[] = [];
   for (const node of status.nodes) {
-    const transientAttributes = withoutSecrets(node.transientAttributes, isSecret);
+    const transientAttributes = harmlessData(node.transientAttributes, isSecret);
     nodes.push(
       JSON.stringify({ ...node, transientAttributes, resources: withoutSecretDigests(node, hidden) }),
     );

@@ -1,4 +1,5 @@
 import {
+  harmlessValue,
   INFINITY_SCORE,
   integerOr,
   isSecretName,
@@ -104,7 +105,10 @@ function* nodeAttributes({ cluster, status }: ClusterView): Generator<Sample> {
   for (const { name: node } of status.nodes)
     for (const [name, value] of shownAttributes(cluster, node))
       if (!isSecretName(name))
-        yield { labels: { node, name, value: value.slice(0, MAX_VALUE_CHARS) }, value: 1 };
+        yield {
+          labels: { node, name, value: harmlessValue(name, value).slice(0, MAX_VALUE_CHARS) },
+          value: 1,
+        };
 }
 
 function* resources(view: ClusterView): Generator<Sample> {

@@ -1,4 +1,10 @@
-import { redactOutput, secretParameterValues, secretTest, withoutSecrets } from '@holdfast/model';
+import {
+  redactOutput,
+  secretParameterValues,
+  secretTest,
+  secretValuesOf,
+  withoutSecrets,
+} from '@holdfast/model';
 import type { Agent, MetadataCache } from '../agents/metadata-cache.ts';
 import type { ClusterSecrets } from './cluster-secrets.ts';
 
@@ -48,19 +54,29 @@ export class OutputRedactor {
     const privateNames = (this.#metadata.of(agent)?.parameters ?? []).flatMap((each) =>
       each.private ? each.name : [],
     );
-    const secrets = [
+    const isSecret = secretTest(privateNames);
+    const all = this.#remember(owner, [
       ...resolved,
-      ...secretParameterValues(Object.fromEntries(own), secretTest(privateNames)),
-    ];
-    const earlier = (this.#remembered.get(owner) ?? []).filter((each) => !secrets.includes(each));
-    const all = [...earlier.slice(-MAX_REMEMBERED), ...new Set(secrets)];
-    if (all.length > 0) this.#remembered.set(owner, all);
+      ...secretParameterValues(Object.fromEntries(own), isSecret),
+    ]);
+    // What merely may be a secret is masked only in messages. In a list of nodes, it could be a node's name.
+    const pairs = own.map(([name, value]) => ({ name, value }));
+    this.#remember(`${owner} suspects`, [...secretValuesOf(pairs, isSecret)]);
     // Any parameter may be private as long as the metadata has not arrived.
     const hidden = isKnown ? all : [...all, ...repeated.map(([, value]) => value)];
     const data = (text: string) => redactOutput(text, hidden);
     if (texts.every((text) => text === '')) return { data, message: data };
     const others = await this.#cluster.redactorFor(texts, [...this.#remembered.values()].flat());
     return { data, message: (text) => withoutSecrets(data(others(text))) };
+  }
+
+  /** Returns the secrets together with the earlier ones. */
+  #remember(key: string, secrets: readonly string[]): readonly string[] {
+    const present = new Set(secrets);
+    const earlier = (this.#remembered.get(key) ?? []).filter((each) => !present.has(each));
+    const all = [...earlier.slice(-MAX_REMEMBERED), ...present];
+    if (all.length > 0) this.#remembered.set(key, all);
+    return all;
   }
 
   /** Returns false if the agent is too slow to print its metadata. */

@@ -60,7 +60,7 @@ describe('the output of an agent', () => {
     const first = await run('inline', 'start', { vault: 'tulip' }, { isWatched: true });
     expect(first).toMatchObject({ exitReason: 'saw ******', output: 'printed ******\n' });
     const second = await run('inline', 'start', { vault: 'lily', say: ' and tulip' });
-    expect(second.exitReason).toBe('saw ****** and ******');
+    expect(second.exitReason).toBe('saw ****** ******');
     expect(JSON.stringify([first, second, host.log])).not.toMatch(/tulip|lily/);
   });
 });

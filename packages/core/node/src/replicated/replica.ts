@@ -24,11 +24,11 @@ import {
 import {
   ConfigurationFacts,
   HoldfastError,
+  harmlessValue,
   isPrivateAttribute,
   type RevisionedConfiguration,
   type RuleTime,
   runToCompletion,
-  withoutSecrets,
 } from '@holdfast/model';
 import type { StoredState, StoreOperation } from '@holdfast/ports';
 import type { AuditRecord } from '@holdfast/protocol';
@@ -313,7 +313,9 @@ export class Replica {
       if (command.kind !== 'attributes') continue;
       const { node } = command;
       const visible = Object.entries(command.changes).filter(([name]) => !isPrivateAttribute(name));
-      const changes = withoutSecrets(Object.fromEntries(visible));
+      const changes = Object.fromEntries(
+        visible.map(([name, value]) => [name, value && harmlessValue(name, value)]),
+      );
       if (visible.length > 0)
         outbox.log('debug', 'attributes', `attributes of ${node} changed`, { node, changes });
     }

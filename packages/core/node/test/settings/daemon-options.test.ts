@@ -136,7 +136,12 @@ compare(
       (option) => {
         const { configuration } = seenOn(new ObservedCluster(option, PAIR));
         const users = { nameOf: async () => 'guest', groupsOf: async () => [] };
-        const access = new AccessControl({ configuration, users, thread: {} as AccessThread });
+        const access = new AccessControl({
+          configuration,
+          users,
+          thread: {} as AccessThread,
+          privateNames: async () => [],
+        });
         return access.admit(CONTROL_PATHS.fence, { pid: 1, uid: 4001 }).then(
           () => 'admitted',
           ({ code }) => code,

@@ -10,17 +10,20 @@ import {
 /**
  * Returns a diff of two configurations as statements, object by object, with `-` for old and `+` for new. A changed
  * secret is flagged without its value. Runtime records are omitted.
+ * @param hide `harmlessData`, unless the diff is for the operator's own terminal
  */
 export function configurationDifference(
   before: Configuration,
   after: Configuration,
   isSecret: SecretTest,
+  hide: typeof withoutSecrets = withoutSecrets,
 ): string[] {
   const marks = recordMarks(before, after);
-  const [old, next] = [
-    objectsOf(withoutRecords(before, marks), isSecret),
-    objectsOf(withoutRecords(after, marks), isSecret),
-  ];
+  const objects = (configuration: Configuration) => {
+    const whole = withoutRecords(configuration, marks);
+    return objectsOf(whole, hide(whole, isSecret));
+  };
+  const [old, next] = [objects(before), objects(after)];
   const lines: string[] = [];
   for (const key of new Set([...old.keys(), ...next.keys()])) {
     const [was, is] = [old.get(key), next.get(key)];
@@ -39,9 +42,9 @@ interface Printed {
   readonly shown: string;
 }
 
-function objectsOf(configuration: Configuration, isSecret: SecretTest): ReadonlyMap<string, Printed> {
+function objectsOf(configuration: Configuration, hidden: Configuration): ReadonlyMap<string, Printed> {
   const whole = showObjects(configuration);
-  const masked = showObjects(withoutSecrets(configuration, isSecret));
+  const masked = showObjects(hidden);
   return new Map(
     whole.map((each, at) => {
       const shown = printObject(masked[at] ?? each);

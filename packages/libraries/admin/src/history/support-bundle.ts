@@ -1,5 +1,11 @@
 import { type ControlClient, eventText, storiesOf } from '@holdfast/client';
-import { HoldfastError, secretsToSearchFor, textRedactor, withoutSecrets } from '@holdfast/model';
+import {
+  HoldfastError,
+  harmlessData,
+  secretsToSearchFor,
+  textRedactor,
+  withoutSecrets,
+} from '@holdfast/model';
 import { secretParameters } from '../configuration/secret-parameters.ts';
 import { showConfiguration, showXml } from '../configuration/show-configuration.ts';
 import { DisplayReader } from '../reading/display-reader.ts';
@@ -57,7 +63,7 @@ export async function collectSupportBundle(
     const { configuration: whole, counter } = await reader.configuration();
     const isSecret = await secretParameters(client, whole);
     secrets = secretsToSearchFor(whole, isSecret, await earlierSecrets(client, counter));
-    const configuration = withoutSecrets(whole, isSecret);
+    const configuration = harmlessData(whole, isSecret);
     files.set('configuration.crm', showConfiguration(configuration, { words: [] }));
     files.set('configuration.xml', showXml(configuration, [], configuration, counter));
   });

@@ -29,14 +29,13 @@ test.each([
   );
 });
 
-test('a command without secrets is recorded in full, quoted so that it can be run again', () => {
+test('a command is recorded with its harmless values and its reason, quoted so that it can be run again', () => {
+  expect(
+    commandLine(['configure', 'primitive', 'p', 'ocf:x:y', 'node_list=a b', '--reason', 'new host']),
+  ).toBe(`holdfast configure primitive p ocf:x:y 'node_list=a b' --reason 'new host'`);
   expect(commandLine(['configure', 'primitive p Dummy params fake="a b"'])).toBe(
-    `holdfast configure 'primitive p Dummy params fake="a b"'`,
+    'holdfast configure (hidden)',
   );
-  expect(commandLine(['resource', 'param', 'web', 'set', 'command', "echo it's on"])).toBe(
-    `holdfast resource param web set command 'echo it'\\''s on'`,
-  );
-  expect(commandLine(['dashboard', 'token', 'create', 'ann'])).toBe('holdfast dashboard token create ann');
 });
 
 test.each(['pcs', 'crm'])('a command of %s is recorded under that name', (program) => {

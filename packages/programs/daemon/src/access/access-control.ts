@@ -7,7 +7,9 @@ import {
   restrictDashboardUser,
   SerializedConfiguration,
   validateAclXpaths,
+  type WholeAnswer,
 } from '@holdfast/access';
+import type { JsonText } from '@holdfast/history';
 import {
   type ChangeOperation,
   type Configuration,
@@ -25,8 +27,11 @@ import {
   type ApiRequest,
   type ApiResponse,
   PAGE_ROLES,
+  type PreviewAnswer,
   type StateAnswer,
   type StatusReport,
+  type TransitionAnswer,
+  type VersionReport,
 } from '@holdfast/protocol';
 import type { PeerIdentity } from '../control/peer-identity.ts';
 import type { SystemUsers } from '../control/system-users.ts';
@@ -38,6 +43,8 @@ export interface AccessControlOptions {
   readonly configuration: () => RevisionedConfiguration | undefined;
   readonly users: Pick<SystemUsers, 'nameOf' | 'groupsOf'>;
   readonly thread: AccessThread;
+  /** Returns the parameters that the agents in a configuration, or in any part of one, mark as private. */
+  readonly privateNames: (data: unknown) => Promise<readonly string[]>;
 }
 
 type SendRequest = (request: ApiRequest) => Promise<ApiResponse>;
@@ -106,6 +113,20 @@ export class AccessControl {
             operations: changeFromJson(request.change).operations,
           })),
         });
+      case 'preview': {
+        const response = await send(await this.#withHiddenParts(bound, request));
+        if (!response.ok) return response;
+        const value = response.value as PreviewAnswer;
+        const concerned = [value.now.configuration, value.after?.configuration];
+        return { ok: true, value: await this.#harmless(bound, { kind: 'preview', value }, concerned) };
+      }
+      case 'transition': {
+        const response = await send(request);
+        if (!response.ok) return response;
+        const value = response.value as TransitionAnswer;
+        const concerned = value.input.configuration;
+        return { ok: true, value: await this.#harmless(bound, { kind: 'transition', value }, concerned) };
+      }
       case 'attribute':
       case 'cleanup':
         await this.#authorizeNodeUpdate(bound, send, request);
@@ -129,7 +150,17 @@ export class AccessControl {
   /** Removes from a state what the user may not read. @throws HoldfastError ACCESS_DENIED */
   async visibleState(peer: PeerIdentity | null, state: StateAnswer): Promise<StateAnswer> {
     const bound = await this.#restrictedUser(peer);
-    return bound ? ((await this.#check(bound, { kind: 'state', state })) as StateAnswer) : state;
+    if (bound === undefined) return state;
+    const informed = await this.#withPrivateNames(bound, state.information.configuration);
+    return (await this.#check(informed, { kind: 'state', state })) as StateAnswer;
+  }
+
+  /** Removes from an archived configuration the values that the user may not see. */
+  async visibleVersion(peer: PeerIdentity | null, version: JsonText): Promise<unknown> {
+    const bound = await this.#restrictedUser(peer);
+    if (bound === undefined) return version;
+    const value = JSON.parse([...version.pieces()].join('')) as VersionReport;
+    return this.#harmless(bound, { kind: 'version', value }, value);
   }
 
   stop(): Promise<void> {
@@ -184,6 +215,26 @@ export class AccessControl {
     throw new HoldfastError('ACCESS_DENIED', { user: bound.user, problem: what ?? verdict.problem });
   }
 
+  async #withPrivateNames(bound: RestrictedUser, concerned: unknown): Promise<RestrictedUser> {
+    return { ...bound, privateNames: await this.#options.privateNames(concerned) };
+  }
+
+  async #harmless(bound: RestrictedUser, answer: WholeAnswer, concerned: unknown): Promise<unknown> {
+    return (await this.#check(await this.#withPrivateNames(bound, concerned), answer)) ?? answer.value;
+  }
+
+  /** Puts the stored values in place of the placeholders in the change of a preview. */
+  async #withHiddenParts(
+    bound: RestrictedUser,
+    request: Extract<ApiRequest, { kind: 'preview' }>,
+  ): Promise<ApiRequest> {
+    if (request.change === undefined) return request;
+    const informed = await this.#withPrivateNames(bound, this.#options.configuration()?.configuration);
+    const question = { kind: 'trial', operations: changeFromJson(request.change).operations } as const;
+    const operations = (await this.#check(informed, question)) as readonly ChangeOperation[];
+    return { ...request, change: changeToJson({ operations }) };
+  }
+
   async #read(bound: RestrictedUser, response: ApiResponse): Promise<ApiResponse> {
     if (!response.ok || !(response.value instanceof StreamableConfiguration)) return response;
     const { configuration, counter, revisions } = response.value.state;
@@ -192,7 +243,8 @@ export class AccessControl {
       return [key, revisions.get(key) ?? counter] as const;
     });
     const question = { kind: 'configuration', counter, revisions: known } as const;
-    const text = (await this.#check(bound, question, undefined, configuration)) as string | null;
+    const informed = await this.#withPrivateNames(bound, configuration);
+    const text = (await this.#check(informed, question, undefined, configuration)) as string | null;
     return text === null
       ? response
       : { ok: true, value: new SerializedConfiguration(response.value.state, text) };
@@ -211,7 +263,7 @@ export class AccessControl {
     const { configuration, revisions } = response.value.state;
     const question = questionFor(configuration);
     const authorized = (await this.#check(
-      bound,
+      await this.#withPrivateNames(bound, configuration),
       question,
       undefined,
       configuration,

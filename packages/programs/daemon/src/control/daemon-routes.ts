@@ -130,7 +130,7 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       ok: true,
       value: await membership.running.setUpDatabase(readSetupRequest(body)),
     }),
-    ...historyRoutes(history),
+    ...historyRoutes(history, access),
     ...dashboardAuthRoutes({
       member: () => membership.running,
       timeMs: () => membership.running.seen.timeMs?.() ?? Date.now(),

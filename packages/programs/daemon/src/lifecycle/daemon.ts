@@ -99,6 +99,7 @@ export class Daemon {
       configuration: () => this.#membership.member?.configuration,
       users,
       thread: new AccessThread(options.adapters.accessWorker),
+      privateNames: (data) => this.#membership.running.privateParameters.in(data),
     });
     this.#history = new History({
       folder: this.#paths.history,

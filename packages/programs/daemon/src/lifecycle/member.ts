@@ -71,7 +71,7 @@ export class Member implements MeasuredMember {
   readonly seen: Cluster;
   readonly observers: Observers;
   readonly early: EarlyWarningMonitor;
-  readonly #privateParameters = new PrivateParameters((request) => this.agents(request));
+  readonly privateParameters = new PrivateParameters((request) => this.agents(request));
   readonly #options: MemberOptions;
   readonly #transport: Transport;
   readonly #runners: ReturnType<MemberAdapters['createRunners']>;
@@ -113,7 +113,7 @@ export class Member implements MeasuredMember {
       logger,
       onDone: (token, result) => this.#driver.feed({ kind: 'computed', nowMs: now(), token, result }),
       onInputPacked: (transition, packed) => options.history.storeInput(transition, packed),
-      privateNames: (applied) => this.#privateParameters.of(applied),
+      privateNames: (applied) => this.privateParameters.of(applied),
       onForecast: (token, idle) => this.#driver.feed({ kind: 'forecastComputed', nowMs: now(), token, idle }),
     });
     this.#addresses = new AddressBook({
@@ -337,7 +337,7 @@ export class Member implements MeasuredMember {
     const present = this.configuration?.configuration ?? EMPTY_CONFIGURATION;
     // The leader makes this check too, unless it still runs a version that knows no references.
     const error = secretReferenceError(request, present, this.#core.inspect().featureLevel);
-    return error ? errorResponse(error) : this.#send(await this.#privateParameters.addTo(request, present));
+    return error ? errorResponse(error) : this.#send(await this.privateParameters.addTo(request, present));
   }
 
   #completeStatus(response: ApiResponse): ApiResponse {

@@ -5,8 +5,8 @@ import { operationsOf } from '@holdfast/requests';
 
 /** How long a request waits for agent metadata. The command line has usually had it read just before. */
 const WAIT_MS = 2000;
-/** How long the input of a transition waits for agent metadata before it is added to the history. */
-const HISTORY_WAIT_MS = 15_000;
+/** How long data that must be masked, such as the input of a transition, waits for agent metadata. */
+const MASKING_WAIT_MS = 15_000;
 
 /**
  * Finds the parameters that agents mark `private`. Every node builds the audit record of a change from the log entry
@@ -39,13 +39,21 @@ export class PrivateParameters {
   }
 
   /** Returns the private names of a configuration's agents. Without timely metadata, all parameters count. */
-  async of(configuration: Configuration): Promise<readonly string[]> {
-    const agents = [...namedAgents(configuration).keys()];
-    const key = agents.join(' ');
-    if (this.#latest?.key !== key) this.#latest = { key, names: this.#describe(agents, HISTORY_WAIT_MS) };
+  of(configuration: Configuration): Promise<readonly string[]> {
+    return this.#of([...namedAgents(configuration).keys()], configuration);
+  }
+
+  /** Like `of`, but slower, for any data that contains configurations or changes. */
+  in(data: unknown): Promise<readonly string[]> {
+    return this.#of(agentsIn(data), data);
+  }
+
+  async #of(agents: readonly string[], data: unknown): Promise<readonly string[]> {
+    const key = [...agents].sort().join(' ');
+    if (this.#latest?.key !== key) this.#latest = { key, names: this.#describe(agents, MASKING_WAIT_MS) };
     const names = await this.#latest.names;
     if (names === undefined) this.#latest = undefined;
-    return names ?? parameterNames(configuration);
+    return names ?? parameterNames(data);
   }
 
   /** Returns the private names that are not well known, or undefined if the metadata does not arrive in time. */

@@ -27,7 +27,10 @@ export class ResolvingAlertSender extends AlertSender {
     const { [RECIPIENT]: recipient, ...attributes } = parameters;
     const failure = await super.deliver({ ...target, recipient, attributes }, events, attempt);
     if (failure === undefined) return undefined;
-    const children = Object.entries(parameters).map(([name, value]) => ({ name, value }));
+    const children = Object.entries(parameters).map(([name, value]) => ({
+      name: name === RECIPIENT ? 'recipient' : name,
+      value,
+    }));
     return redactOutput(failure, [...secrets.values(), ...secretValuesOf({ name: 'alert', children })]);
   }
 }

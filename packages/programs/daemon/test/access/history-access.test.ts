@@ -18,6 +18,7 @@ async function refusal(
     configuration: () => configuration,
     users: { nameOf: async (id) => NAMES[id] ?? 'somebody', groupsOf: async () => [] },
     thread: {} as AccessThread,
+    privateNames: async () => [],
   });
   try {
     await access.admit('POST /v1/history', uid === null ? null : { pid: 1, uid });

@@ -1,5 +1,5 @@
 import { readConfiguration } from '@holdfast/formats';
-import { diffConfigurations } from '@holdfast/model';
+import { diffConfigurations, isSecretName } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import type { Permission } from '../../../../compat/access/src/access-rules.ts';
 import { permittedOperations } from '../../../../compat/access/src/permitted-change.ts';
@@ -21,7 +21,8 @@ function verdict(
   base = BASE,
 ): string {
   const [before, after] = [readConfiguration(base), readConfiguration(base.replace(from, to))];
-  return permittedOperations(before, diffConfigurations(before, after).operations, permissions).kind;
+  const { operations } = diffConfigurations(before, after);
+  return permittedOperations(before, { kind: 'change', operations }, permissions, isSecretName).kind;
 }
 
 test.each<[string, string]>([

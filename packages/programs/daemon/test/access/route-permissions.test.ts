@@ -33,7 +33,12 @@ function accessControl(users: AccessControlOptions['users'] = KNOWN, text = ACLS
   };
   return {
     asked,
-    access: new AccessControl({ configuration: () => state, users, thread: { check } as AccessThread }),
+    access: new AccessControl({
+      configuration: () => state,
+      users,
+      thread: { check } as AccessThread,
+      privateNames: async () => [],
+    }),
   };
 }
 

@@ -9,7 +9,6 @@ import {
 import type { ControlClient } from '@holdfast/client';
 import {
   ConfigurationDraft,
-  type ParsedStatement,
   preserveRuntimeRecords,
   privateParameterNames,
   readStatements,
@@ -20,6 +19,7 @@ import {
   changeToJson,
   diffConfigurations,
   HoldfastError,
+  harmlessData,
   revisionedConfigurationFromJson,
   secretsToSearchFor,
   secretTest,
@@ -64,7 +64,7 @@ export async function previewEdit(client: ControlClient, edit: Edit): Promise<Ed
   const { changed, plan, notes, warnings } = result;
   return {
     changed,
-    difference: configurationDifference(before, after, secretTest(edit.base.privateNames)),
+    difference: configurationDifference(before, after, secretTest(edit.base.privateNames), harmlessData),
     steps: plan ? previewLines(plan) : null,
     isDisruptive: plan?.steps.some(({ hurts }) => hurts) ?? true,
     warnings: [...lostRedundancy, ...warnings, ...notes].map(redact),
@@ -92,21 +92,15 @@ async function commit(client: ControlClient, { base, text }: Edit, options: Comm
   const before = revisioned.configuration;
   const placeholders = placeholdersOf(before, base);
   const typed = readStatements(text);
-  const draftOf = (statements: readonly ParsedStatement[]) => {
-    const draft = new ConfigurationDraft(before);
-    const restored = placeholders.restore(statements);
-    preserveRuntimeRecords(draft, () => draft.replaceSelection(selectedIds(before, []), restored));
-    return draft;
-  };
   // Masking a word that the user has typed would confirm that it is a secret.
   const words = stringsIn(typed).join('\n');
   const secrets = secretsToSearchFor(before, secretTest(base.privateNames));
   const redact = textRedactor(secrets.filter((each) => !words.includes(each)));
   try {
-    const blind = placeholders.withoutTyped(typed);
-    const tried = draftOf(blind);
-    await requirePermission(client, before, tried.result(before));
-    const draft = stringsIn(blind).join('\n') === words ? tried : draftOf(typed);
+    const draft = new ConfigurationDraft(before);
+    const restored = placeholders.restore(typed);
+    preserveRuntimeRecords(draft, () => draft.replaceSelection(selectedIds(before, []), restored));
+    await requirePermission(client, before, draft.result(before));
     const result = await commitDraft(client, revisioned, draft, { ...options, accept: [] });
     return { result, before, after: draft.result(before), redact };
   } catch (error) {

@@ -3,6 +3,7 @@ import { printObject, privateParameterNames, showObjects } from '@holdfast/forma
 import {
   agentsIn,
   type Configuration,
+  harmlessData,
   primitivesOf,
   resourceIdOf,
   resourceParts,
@@ -10,7 +11,6 @@ import {
   secretsToSearchFor,
   secretTest,
   textRedactor,
-  withoutSecrets,
 } from '@holdfast/model';
 import type {
   ConfiguredOperation,
@@ -29,7 +29,7 @@ const MAX_WORDS = 50;
 export async function resourceDetails(client: ControlClient, id: string): Promise<ResourceDetails> {
   const [json, status] = await Promise.all([client.localConfiguration(), client.status()]);
   const whole = revisionedConfigurationFromJson(json).configuration;
-  const configuration = withoutSecrets(whole);
+  const configuration = harmlessData(whole);
   const parts = status.resources.filter((each) => each.id === id || each.parents.includes(id));
   const isConfigured = configuration.resources.flatMap(resourceParts).some((each) => each.id === id);
   // The containers and addresses of a bundle are not configured themselves, and follow the bundle's constraints.
@@ -59,7 +59,7 @@ async function readParameters(
   return parts.flatMap((part) => {
     const template = configuration.templates.find(({ id }) => 'template' in part && id === part.template);
     const [own = [], inherited = []] = [part.params, template?.params ?? []].map((blocks) =>
-      withoutSecrets(blocks, isSecret).flatMap(({ idRef, rules, pairs }) =>
+      harmlessData(blocks, isSecret).flatMap(({ idRef, rules, pairs }) =>
         (idRef === undefined ? pairs : [{ name: '$id-ref', value: idRef }]).map((pair) => ({
           resource: part.id,
           name: pair.name ?? '$id-ref',

@@ -3,65 +3,68 @@ import {
   type Configuration,
   HIDDEN_VALUE,
   HoldfastError,
+  harmlessData,
+  harmlessValue,
   isMaskedValue,
   type SecretTest,
-  withoutSecrets,
 } from '@holdfast/model';
 
-/** Stands for a secret that was typed. */
-const TYPED = 'typed-secret';
-/** Marks a secret until it gets its number. Asterisks would not do, because the rest of the value may have some. */
-const MARK = '\0';
+const NUMBERED = /(?<!\*)\*{6}\d+/g;
 
 /**
- * Replaces the secrets of a configuration with placeholders such as `******2`, and restores them in edited statements.
- * The number keeps a secret with its parameter when statements are reordered, renamed or copied.
+ * Replaces the hidden parts of a configuration with placeholders such as `******2`, and restores them in edited
+ * statements. The number keeps a part with its parameter when statements are reordered, renamed or copied.
  */
 export class SecretPlaceholders {
   /** The configuration with the placeholders. */
   readonly hidden: Configuration;
-  /** The original values, by parameter name and displayed value. Under another name, a secret would be displayed. */
+  readonly #parts = new Map<string, string>();
+  /** The name of the value in which each placeholder stands. Under another name, its part might be displayed. */
+  readonly #names = new Map<string, string>();
+  /** The original values, by name and displayed value. */
   readonly #values = new Map<string, string>();
-
   readonly #isSecret: SecretTest;
 
   constructor(configuration: Configuration, isSecret: SecretTest) {
     this.#isSecret = isSecret;
+    const hidden = harmlessData(configuration, isSecret, (part) => {
+      const placeholder = `${HIDDEN_VALUE}${this.#parts.size + 1}`;
+      this.#parts.set(placeholder, part);
+      return placeholder;
+    });
     const originals = stringsIn(configuration);
     let index = 0;
-    let count = 0;
-    this.hidden = mapStrings(withoutSecrets(configuration, isSecret, MARK), (value, name) => {
-      const original = originals[index++] ?? value;
-      const shown = value === original ? value : value.replaceAll(MARK, () => `${HIDDEN_VALUE}${++count}`);
-      if (isMaskedValue(shown)) this.#values.set(`${name}\n${shown}`, original);
+    this.hidden = mapStrings(hidden, (shown, name) => {
+      const original = originals[index++] ?? shown;
+      if (shown === original) return shown;
+      this.#values.set(`${name}\n${shown}`, original);
+      for (const placeholder of shown.match(NUMBERED) ?? []) this.#names.set(placeholder, name);
       return shown;
     });
   }
 
-  /** Replaces the secrets that the user has typed, so that no result depends on whether one is the present value. */
-  withoutTyped(statements: readonly ParsedStatement[]): ParsedStatement[] {
-    return statements.map(({ statement, position }) => {
-      const masked = stringsIn(withoutSecrets(statement, this.#isSecret, TYPED));
-      let index = 0;
-      const map = (value: string) => {
-        const other = masked[index++] ?? value;
-        return isMaskedValue(value) ? value : other;
-      };
-      return { position, statement: mapStrings(statement, map) };
-    });
-  }
-
-  /** @throws HoldfastError CONFIG_INVALID with the position, if a value with a placeholder was changed */
+  /** @throws HoldfastError CONFIG_INVALID with the position, if a hidden part would be displayed in its new place */
   restore(statements: readonly ParsedStatement[]): ParsedStatement[] {
     return statements.map(({ statement, position }) => ({
       position,
       statement: mapStrings(statement, (value, name) => {
-        const original = isMaskedValue(value) ? this.#values.get(`${name}\n${value}`) : value;
+        const original = this.#values.get(`${name}\n${value}`) ?? this.#restoreParts(name, value);
         if (original !== undefined) return original;
-        const problem = `${name} contains a hidden secret: leave the value unchanged, or enter all of it`;
+        const problem = `${name} contains a hidden part: leave it in its place, or enter all of the value`;
         throw new HoldfastError('CONFIG_INVALID', { problem }, position);
       }),
     }));
+  }
+
+  #restoreParts(name: string, value: string): string | undefined {
+    const placeholders = (value.match(NUMBERED) ?? []).filter((each) => this.#parts.has(each));
+    if (placeholders.length === 0) return isMaskedValue(value) ? undefined : value;
+    if (placeholders.some((each) => this.#names.get(each) !== name)) return undefined;
+    const partOf = (placeholder: string) => this.#parts.get(placeholder) ?? placeholder;
+    const restored = value.replace(NUMBERED, partOf);
+    const shown = (text: string) => harmlessValue(name, text, this.#isSecret);
+    // If the parts make no difference to what is displayed, nothing of them is displayed.
+    return shown(restored) === shown(value) ? restored : undefined;
   }
 }
 

@@ -8,14 +8,14 @@ import {
 } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
 import type { Permission } from '../../../../compat/access/src/access-rules.ts';
-import { permittedOperations } from '../../../../compat/access/src/permitted-change.ts';
+import { evaluateAccess } from '../../../../compat/access/src/evaluate-access.ts';
 import { EditSessions } from '../../src/server/edit-sessions.ts';
 import { applyEdit, openConfiguration, previewEdit } from '../../src/tasks/edit-configuration.ts';
 import { sampleStatus } from '../sample-status.ts';
 
 const configuration = readConfiguration(`
 primitive power stonith:fence_x meta provides=power params ip=bmc1 password=first-secret
-primitive app Dummy params command="run --token second-secret --fast"
+primitive app Dummy params command="run --token second-secret --fast" environment="MODE=seventh-secret"
 primitive news Dummy params command="echo ********2026 --token fifth-secret"
 alert chat webhook to "https://hooks.example/third-secret" to "https://hooks.example/fourth-secret"
 property no-quorum-policy=stop db_REPL_INFO=n1
@@ -25,18 +25,25 @@ property no-quorum-policy=stop db_REPL_INFO=n1
 async function open(permissions?: readonly Permission[]) {
   const commits: string[] = [];
   const answer = async (route: string, body: unknown) => {
-    if (route === 'GET /v1/configuration')
+    const user = permissions && { user: 'bob', permissions };
+    if (route === 'GET /v1/configuration') {
+      const query = { kind: 'configuration', counter: 1, revisions: [] } as const;
+      const verdict = user && evaluateAccess(configuration, user, query);
+      if (verdict?.kind === 'answer') return JSON.parse(verdict.value as string);
       return revisionedConfigurationToJson(revisionedConfiguration(configuration, 1));
+    }
+    let committed = body;
     if (route.endsWith('/status')) return sampleStatus();
     if (route.endsWith('/agents')) return { node: 'n1', missing: [], descriptions: [] };
-    if (permissions && !route.endsWith('/preview')) {
+    if (user && !route.endsWith('/preview')) {
       const { operations } = changeFromJson((body as { change: unknown }).change);
-      const verdict = permittedOperations(configuration, operations, permissions);
+      const verdict = evaluateAccess(configuration, user, { kind: 'change', operations });
       if (verdict.kind === 'refused')
         throw new HoldfastError('ACCESS_DENIED', { user: 'bob', problem: verdict.problem });
+      committed = verdict;
     }
     if (!route.endsWith('/preview') && !(body as { dryRun?: boolean }).dryRun)
-      commits.push(JSON.stringify(body));
+      commits.push(JSON.stringify(committed));
     return null;
   };
   const client = new ControlClient({ answer });
@@ -70,12 +77,19 @@ describe('an edit of the configuration', () => {
 
   it('takes asterisks for text, unless they stand in the place of a secret', async () => {
     const { text, commits, apply } = await open();
-    await apply(text.replace(/(?<=2026 --token )[^"]+/, 'sixth-secret'));
+    await apply(text.replace(/(?<=echo )[^"]+/, '********2026 --token sixth-secret'));
     expect(commits[0]).toContain('echo ********2026 --token sixth-secret');
   });
 
+  it('keeps the hidden parts of a value whose other parts change', async () => {
+    const { text, commits, apply } = await open();
+    await apply(text.replace(/run (\*+\d+)/, 'walk $1 --slow').replace('MODE=', 'PORT=80 STAGE='));
+    for (const kept of ['walk --token second-secret --fast --slow', 'PORT=80 STAGE=seventh-secret'])
+      expect(commits[0]).toContain(kept);
+  });
+
   it.each([
-    ['--fast', '--slow'],
+    ['hooks.example/', ''],
     ['password=', 'login='],
   ])('refuses a placeholder after %s became %s', async (from, to) => {
     const { text, preview } = await open();
@@ -94,7 +108,7 @@ describe('an edit of the configuration', () => {
       const { text, preview } = await open(permissions);
       const guesses: [string, (guess: string) => string][] = [
         ['first-secret', (guess) => text.replace(/password=\S+/, `password=${guess}`)],
-        ['second-secret', (guess) => text.replace(/--token \S+/, `--token ${guess}`)],
+        ['second-secret', (guess) => text.replace(/run \*+\d+/, `run --token ${guess} --fast`)],
         ['third-secret', (guess) => text.replace(/example\/\*+\d/, `example/${guess}`)],
         ['first-secret', (guess) => `${text}group g ${guess}`],
       ];

@@ -4,7 +4,7 @@ import { ResolvedResources } from '../configuration/resolved-resources.ts';
 import type { Resource } from '../configuration/resource.ts';
 import { resourceIdOf } from '../values/instance-id.ts';
 import type { SecretTest } from '../values/secret-names.ts';
-import { HIDDEN_VALUE, redactValue } from '../values/secret-values.ts';
+import { HIDDEN_VALUE, harmlessValue } from '../values/secret-values.ts';
 import type { NodeState } from './cluster-status.ts';
 import type { OperationRecord } from './operation-record.ts';
 
@@ -24,7 +24,7 @@ export function noteHiddenParameters(
       )
       .map(({ name = '', value = '' }) => [name, value] as const);
     const names = [...resolved.possibleParams(id).flatMap((each) => [...each]), ...ofOperations].flatMap(
-      ([name, value]) => (redactValue(name, value, isSecret) === value ? [] : name),
+      ([name, value]) => (harmlessValue(name, value, isSecret) === value ? [] : name),
     );
     if (names.length > 0) found.set(id, names);
   }

@@ -10,10 +10,11 @@ export interface MaskedValue {
 const PLACEHOLDER = String.raw`(?:\*{6}\d*|\(hidden\))`;
 /** Any name counts, because an agent can declare any parameter private. */
 const NAMED = String.raw`(?:[\w.]=|--\w[\w.-]{0,256} {1,8})`;
-/** The places in which `secret-parts.ts` hides a secret. Asterisks anywhere else are the user's text. */
+/** The places in which `secret-parts.ts` and `harmless-parts.ts` hide a secret. Asterisks anywhere else are the user's text. */
 const MASKED = new RegExp(
   [
-    `^${PLACEHOLDER}$`,
+    `(?:^|[\\s,;])${PLACEHOLDER}$`,
+    `^(?:exec +)?[\\w./+-]+ +${PLACEHOLDER}\\s`,
     `${NAMED}(["'])${PLACEHOLDER}\\1`,
     `${NAMED}${PLACEHOLDER}(?!\\*)`,
     `://(?:[^\\s"']{0,1024}[:/?#])?${PLACEHOLDER}(?!\\*)`,

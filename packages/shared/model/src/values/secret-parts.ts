@@ -1,6 +1,8 @@
 import { isSecretVariable, type SecretTest } from './secret-names.ts';
 import { ENVIRONMENT_PARAMETER, parseSecretReference } from './secret-references.ts';
 
+/* This file recognizes secrets, for the operator's own terminal and for text that is no value, such as a message. */
+
 /** What decides which parts of a string are secret, and what becomes of them. */
 export interface SecretSearch {
   readonly isSecret: SecretTest;
@@ -72,14 +74,20 @@ function replaceNamed(text: string, search: SecretSearch): string {
   return result + text.slice(done);
 }
 
-function replaceInUrls(text: string, { replace, isAlert }: SecretSearch, name: string): string {
+/** Returns whether anyone who knows the whole URL may be able to post to it. */
+export function isWebhook(name: string, url: string, { isAlert }: SecretSearch): boolean {
+  return isAlert === true || name === 'recipient' || WEBHOOK.test(`${name.replaceAll('_', ' ')} ${url}`);
+}
+
+function replaceInUrls(text: string, search: SecretSearch, name: string): string {
+  const { replace } = search;
   const withoutPasswords = text.includes('@')
     ? text.replace(URL_PASSWORD, (_, before: string, password: string) => `${before}${replace(password)}@`)
     : text;
   return withoutPasswords.replace(
     HTTP_URL,
     (url, scheme: string, user = '', host = '', separator = '', rest = '') => {
-      if (!isAlert && !WEBHOOK.test(`${name.replaceAll('_', ' ')} ${url}`)) return url;
+      if (!isWebhook(name, url, search)) return url;
       // A user name without a password is a token.
       const login = user === '' ? '' : `${user.includes(':') ? user : replace(user)}@`;
       return scheme + login + host + (rest === '' ? '' : separator + replace(rest));

@@ -1,9 +1,15 @@
+import { keepHarmlessParts } from './harmless-parts.ts';
 import { objectsIn } from './objects-in.ts';
 import { quoteForShell } from './quote-for-shell.ts';
 import { isSecretName, type SecretTest } from './secret-names.ts';
 import { replaceInText, replaceInValue, type SecretSearch } from './secret-parts.ts';
+import { ENVIRONMENT_PARAMETER } from './secret-references.ts';
+import { suspectWords } from './suspect-words.ts';
 
-/* Every output that hides secrets does so with these functions. `secret-parts.ts` decides what is secret. */
+/*
+ * Every output hides secrets with these functions. Values that leave the operator's own terminal pass `harmlessData` or
+ * `harmlessValue`. That terminal, and text that is no value, lose only the secrets that `withoutSecrets` recognizes.
+ */
 
 /** Placeholder for a redacted value. */
 export const HIDDEN_VALUE = '******';
@@ -32,35 +38,55 @@ const STRUCTURE: ReadonlySet<string> = new Set([
   'path',
 ]);
 
-/** Returns a copy of plain data with secrets redacted, both in `{ name, value }` pairs and in other strings. */
-export function withoutSecrets<T>(data: T, isSecret: SecretTest = isSecretName, hidden = HIDDEN_VALUE): T {
-  return replaceInData('', data, hiding(isSecret, hidden)) as T;
+/** The fields of a bundle's container that are passed to a program. */
+const CONTAINER_VALUES: ReadonlySet<string> = new Set(['options', 'run-command']);
+
+/**
+ * Returns a copy of a configuration, or of any data that contains parts of one, in which each value is reduced to the
+ * parts that are known to be harmless.
+ * @param hidden the placeholder, or a function that returns it for a hidden part
+ */
+export function harmlessData<T>(
+  data: T,
+  isSecret: SecretTest = isSecretName,
+  hidden: string | SecretSearch['replace'] = HIDDEN_VALUE,
+): T {
+  const search = typeof hidden === 'string' ? hiding(isSecret, hidden) : { isSecret, replace: hidden };
+  return replaceInData(data, search, keepHarmlessParts) as T;
+}
+
+/** Reduces a value to the parts that are known to be harmless. */
+export function harmlessValue(name: string, value: string, isSecret: SecretTest = isSecretName): string {
+  return keepHarmlessParts(name, value, hiding(isSecret, HIDDEN_VALUE));
+}
+
+/** Returns a copy of plain data without the recognized secrets, in `{ name, value }` pairs and in other strings. */
+export function withoutSecrets<T>(data: T, isSecret: SecretTest = isSecretName): T {
+  return replaceInData(data, hiding(isSecret, HIDDEN_VALUE), replaceInValue) as T;
 }
 
 export function redactValue(name: string, value: string, isSecret: SecretTest): string {
   return replaceInValue(name, value, hiding(isSecret, HIDDEN_VALUE));
 }
 
-/** Returns the values that `withoutSecrets` redacts. */
-export function secretValuesOf(data: unknown, isSecret: SecretTest = isSecretName): Set<string> {
-  const values = new Set<string>();
-  const replace = (secret: string) => {
-    values.add(secret);
-    return secret;
-  };
-  replaceInData('', data, { isSecret, replace });
-  return values;
+/** Returns the parts that `harmlessData` hides. */
+export function hiddenPartsOf(data: unknown, isSecret: SecretTest = isSecretName): string[] {
+  return replacedIn(data, isSecret, keepHarmlessParts);
 }
 
-/** Returns the secrets among the parameters of a program. */
+/** Returns what must be masked where a message repeats it: the recognized secrets, and what else may be one. */
+export function secretValuesOf(data: unknown, isSecret: SecretTest = isSecretName): Set<string> {
+  const suspects = hiddenPartsOf(data, isSecret).flatMap(suspectWords);
+  return new Set([...replacedIn(data, isSecret, replaceInValue), ...suspects]);
+}
+
+/** Returns the recognized secrets among the parameters of a program. */
 export function secretParameterValues(
   parameters: Readonly<Record<string, string>>,
   isSecret: SecretTest = isSecretName,
 ): Set<string> {
-  return secretValuesOf(
-    Object.entries(parameters).map(([name, value]) => ({ name, value })),
-    isSecret,
-  );
+  const pairs = Object.entries(parameters).map(([name, value]) => ({ name, value }));
+  return new Set(replacedIn(pairs, isSecret, replaceInValue));
 }
 
 /**
@@ -91,8 +117,8 @@ export function textRedactor(secrets: Iterable<string>, hidden = HIDDEN_VALUE): 
 }
 
 /**
- * Returns the secrets of a configuration and the `earlier` ones, for `textRedactor`. A plain word that is also a name in
- * the configuration, such as `postgres`, is left out: masking every mention would garble the text and give it away.
+ * Returns the secrets of a configuration and the `earlier` ones, for `textRedactor`. A word that is also a name in the
+ * configuration, such as `postgres`, is left out: masking every mention would garble the text and give it away.
  */
 export function secretsToSearchFor(
   configuration: unknown,
@@ -100,12 +126,11 @@ export function secretsToSearchFor(
   earlier: Iterable<string> = [],
 ): string[] {
   const secrets = [...secretValuesOf(configuration, isSecret), ...earlier];
-  const isWord = (secret: string) => /^[a-z]+$/.test(secret);
-  if (!secrets.some(isWord)) return secrets;
+  if (secrets.length === 0) return secrets;
   const names = new Set(
     objectsIn(configuration).flatMap(({ id, name, type, provider }) => [id, name, type, provider]),
   );
-  return secrets.filter((each) => !(isWord(each) && names.has(each)));
+  return secrets.filter((each) => !names.has(each));
 }
 
 /** Redacts text for an audit record: what looks secret, and the given values, even if the text ends in one of them. */
@@ -126,16 +151,20 @@ export function redactForAudit(
 export function redactArguments(words: readonly string[]): string[] {
   const isAlert = words.some((word) => /(^|[\s<])(alert|recipient)(\s|$)/.test(word));
   const search = { ...hiding(isSecretName, HIDDEN_IN_AUDIT), isAlert };
+  // A reason is written for the readers of the audit log.
+  const reduce = (name: string, value: string) =>
+    (name === 'reason' ? replaceInValue : keepHarmlessParts)(name, value, search);
   return words.map((word, at) => {
-    // In an assignment such as `passwd=...` or `--set=passwd=...`, the value extends to the end of the argument.
-    const [, head, name = '', value = ''] =
-      /^((?:--[\w-]+=(?=[\w.-]+=))?-*([\w.-]+)=)(.*)$/s.exec(word) ?? [];
-    const before = /^-*([\w.-]+)$/.exec(words[at - 1] ?? '')?.[1] ?? '';
+    const previous = words[at - 1] ?? '';
+    const before = previous === '--' ? 'command' : (/^-*([\w.-]+)$/.exec(previous)?.[1] ?? '');
     // In `dashboard token create`, `token` is a command name, so the next argument is not a secret.
     const isCommand = at === 2 && before === 'token';
-    const alone =
-      head === undefined ? word : replaceInText(head + replaceInValue(name, value, search), search);
-    return replaceInValue(isCommand ? '' : before, alone, search);
+    if ((isSecretName(before) && !isCommand) || before === ENVIRONMENT_PARAMETER) return reduce(before, word);
+    // In an assignment such as `passwd=...` or `--set=passwd=...`, the value extends to the end of the argument.
+    const [, head, name = '', value = ''] = /^((?:--set=(?=[\w.-]+=))?-*([\w.-]+)=)(.*)$/s.exec(word) ?? [];
+    if (head !== undefined) return head + reduce(name, value);
+    // Any other single word may be a keyword or an option. If it is a value, the daemon hides it with the change.
+    return /\s|:\/\//.test(word) ? reduce(before, word) : replaceInText(word, search);
   });
 }
 
@@ -150,19 +179,41 @@ function hiding(isSecret: SecretTest, hidden: string): SecretSearch {
   return { isSecret, replace: (secret) => (secret === HIDDEN_IN_AUDIT ? secret : hidden) };
 }
 
-function replaceInData(name: string, data: unknown, search: SecretSearch): unknown {
-  if (typeof data === 'string') return replaceInValue(name, data, search);
-  if (Array.isArray(data)) return data.map((each) => replaceInData('', each, search));
-  if (typeof data !== 'object' || data === null) return data;
-  const own = data as { readonly name?: unknown; readonly children?: unknown };
-  const inner = own.name === 'alert' && own.children ? { ...search, isAlert: true } : search;
-  const nameOf = (key: string) => {
-    if (key === 'value' && typeof own.name === 'string') return own.name;
-    return STRUCTURE.has(key) ? '' : key;
+function replacedIn(data: unknown, isSecret: SecretTest, inValue: typeof replaceInValue): string[] {
+  const found: string[] = [];
+  const replace = (part: string) => {
+    found.push(part);
+    return part;
   };
-  return Object.fromEntries(
-    Object.entries(data).map(([key, value]) => [key, replaceInData(nameOf(key), value, inner)]),
-  );
+  replaceInData(data, { isSecret, replace }, inValue);
+  return found;
+}
+
+/**
+ * Applies `inValue` to the values in plain data, and `replaceInValue` to its other strings.
+ * @param element the name of the XML element, if `data` is its attributes
+ */
+function replaceInData(
+  data: unknown,
+  search: SecretSearch,
+  inValue: typeof replaceInValue,
+  element?: unknown,
+): unknown {
+  if (typeof data === 'string') return replaceInValue('', data, search);
+  if (Array.isArray(data)) return data.map((each) => replaceInData(each, search, inValue));
+  if (typeof data !== 'object' || data === null) return data;
+  const own = data as Readonly<Record<string, unknown>>;
+  const inner = own.name === 'alert' && own.children ? { ...search, isAlert: true } : search;
+  // A rule's operand is treated like the attribute that it is compared with, so that the two stay equal.
+  const valueName = own.name ?? own.attribute ?? element;
+  const replace = (key: string, value: unknown) => {
+    if (typeof value !== 'string')
+      return replaceInData(value, inner, inValue, key === 'attributes' ? own.name : undefined);
+    if (key === 'value' && typeof valueName === 'string') return inValue(valueName, value, inner);
+    if (CONTAINER_VALUES.has(key)) return inValue(key, value, inner);
+    return replaceInValue(STRUCTURE.has(key) ? '' : key, value, inner);
+  };
+  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, replace(key, value)]));
 }
 
 /** Returns the secrets as programs print them: plain, and escaped for JSON, XML, a shell or a URL. */

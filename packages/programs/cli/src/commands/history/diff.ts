@@ -4,7 +4,7 @@ import {
   secretParameters,
   statusDifference,
 } from '@holdfast/admin';
-import { withoutSecrets } from '@holdfast/model';
+import { harmlessData } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -35,7 +35,7 @@ export class HistoryDiff extends HoldfastCommand {
     ];
     const isSecret = await secretParameters(client, before.configuration, after.configuration);
     // Recorded transition inputs have their secrets masked, so both sides must be masked to be comparable.
-    const shown = ({ configuration }: typeof after) => withoutSecrets(configuration, isSecret);
+    const shown = ({ configuration }: typeof after) => harmlessData(configuration, isSecret);
     const lines = [
       ...(before.information && after.information
         ? statusDifference(before.information, after.information)
