@@ -12,7 +12,7 @@ const PLANTED = /Inline[A-Z]\w*/g;
 /** An agent whose start fails, and repeats a whole command and a single word of it. */
 const AGENT = `#!/bin/sh
 case $1 in
-meta-data) echo '<resource-agent name="app"><parameters><parameter name="vault" private="1"/></parameters></resource-agent>' ;;
+meta-data) echo '<resource-agent name="app"><parameters><parameter name="vault" private="1"/><parameter name="login"/></parameters></resource-agent>' ;;
 start) echo "ocf-exit-reason:connection refused: $OCF_RESKEY_check_command as \${OCF_RESKEY_check_command##* }" >&2; exit 1 ;;
 monitor) exit 7 ;;
 esac

@@ -59,8 +59,8 @@ describe('the output of an agent', () => {
   test('loses a private parameter in the very first run, and its earlier value after a change', async () => {
     const first = await run('inline', 'start', { vault: 'tulip' }, { isWatched: true });
     expect(first).toMatchObject({ exitReason: 'saw ******', output: 'printed ******\n' });
-    const second = await run('inline', 'start', { vault: 'lily', say: ' and tulip' });
-    expect(second.exitReason).toBe('saw ****** ******');
+    const second = await run('inline', 'start', { vault: 'lily', say: '/tulip' });
+    expect(second.exitReason).toBe('saw ******/******');
     expect(JSON.stringify([first, second, host.log])).not.toMatch(/tulip|lily/);
   });
 });
