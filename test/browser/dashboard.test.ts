@@ -189,7 +189,7 @@ describe.skipIf(reason !== undefined)(
         await field.fill(text);
         await page.getByRole('button', { name: 'Preview changes' }).click();
       };
-      await expect.poll(() => field.inputValue(), { timeout: STEP_MS }).toContain('API_TOKEN=******1');
+      await expect.poll(() => field.inputValue(), { timeout: STEP_MS }).toMatch(/API_TOKEN=\*{6}\d/);
       const text = await field.inputValue();
       await preview(`\nprimitiv x\n${text}`);
       await page
@@ -203,7 +203,7 @@ describe.skipIf(reason !== undefined)(
       await page.getByRole('button', { name: 'Apply this change' }).click();
       await page.getByText('The change was applied.').waitFor();
       expect(holdfast('configure', 'show', 'spare')).toMatch(/API_TOKEN=hunter22.*target-role=Started/s);
-      await preview((await field.inputValue()).replace('sleep 600', 'sleep 700'));
+      await preview((await field.inputValue()).replace(/"sleep \*+\d+/, '"sleep 700'));
       await page.getByRole('button', { name: 'Apply this change' }).waitFor();
       holdfast('resource', 'stop', 'spare');
       await page.getByRole('button', { name: 'Apply this change' }).click();
@@ -259,8 +259,8 @@ describe.skipIf(reason !== undefined)(
       await page.keyboard.press('Escape');
       await page.getByRole('button', { name: 'Configuration' }).click();
       const field = page.getByLabel('Configuration text');
-      await expect.poll(() => field.inputValue(), { timeout: STEP_MS }).toContain('sleep 600');
-      await field.fill((await field.inputValue()).replace('sleep 600', 'sleep 700'));
+      await expect.poll(() => field.inputValue(), { timeout: STEP_MS }).toContain('"sleep ******');
+      await field.fill((await field.inputValue()).replace(/"sleep \*+\d+/, '"sleep 700'));
       await page.getByRole('button', { name: 'Preview changes' }).click();
       await page
         .getByRole('alert')

@@ -115,9 +115,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('what leaves the terminal of root', () => {
   });
 
   test('a simulation by a reader shows no restart', async () => {
-    await until('the service', 60_000, () =>
-      /db.*(Started|running|n1)/.test(output('root', 'resource status db')),
-    );
+    await until('the service', 60_000, () => /db.*Started/.test(output('root', 'tool crm_mon -1')));
     expect(output('games', 'tool crm_simulate -LS')).not.toMatch(/(Restart|Reload) +db/);
   });
 

@@ -221,7 +221,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
     done(
       `holdfast report ${at('report')} && mkdir ${at('out')} && tar -C ${at('out')} -xzf ${at('report.tar.gz')}`,
     );
-    expect(printed).toContain('MODE=fast API_KEY=(hidden)');
+    expect(printed).toContain('MODE=(hidden) API_KEY=(hidden)');
     expect(printed.match(INLINE)).toBeNull();
     expect(done('holdfast configure show')).toContain('vault=InlineXml');
     expect(printed.match(BY_REFERENCE)).toBeNull();
