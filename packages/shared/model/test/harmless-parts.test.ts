@@ -52,6 +52,7 @@ const SPELLINGS = [
   ['environment', 'X=a S!', 'X=****** ******'],
   ['config', '{"auth":"S!"}', '******'],
   ['config', '<login>S!</login>', '******'],
+  ['drill-running', '{"probe":"command: x \\"S!\\"","id":"d"}', '{"probe":"******","id":"d"}'],
   ['header', 'X-Api: S!', '******'],
   ['phrase', 'open S!', '******'],
 ].map(([name = '', value = '', shown = '']) => ({ name, value: value.replace('S!', SECRET), shown }));
@@ -87,7 +88,7 @@ test.each([
   ['host_key', '/etc/ssl/key.pem'],
   ['bypass', 'true'],
   ['score', '-INFINITY'],
-  ['since', '2027-01-01T02:00:00Z'],
+  ['since', '2027-01-01T02:00:00.749Z'],
   ['from', 'ops@example.com'],
   ['image', 'docker.io/library/nginx:1.27-alpine'],
   ['options', 'noatime,vers=4.2'],

@@ -1,7 +1,7 @@
 import { CLUSTER_OPTIONS } from '../configuration/cluster-options.ts';
 import { isMark } from '../configuration/record-marks.ts';
 import { isOwnRecord } from '../configuration/runtime-records.ts';
-import { RUNNING_DRILL } from '../drills/drill-property-set.ts';
+import { DRILL_CALENDAR_PREFIX, RUNNING_DRILL } from '../drills/drill-property-set.ts';
 import { OPERATION_META, RESOURCE_META } from '../validate/known-names.ts';
 import { isPrivateAttribute } from './node-attribute.ts';
 import { isWebhook, replaceInValue, type SecretSearch } from './secret-parts.ts';
@@ -26,7 +26,7 @@ const ADDRESS_SETTING = /^(host(addr)?|server|addr|dbname|database|user(name)?|u
 const PROGRAM = /^\s*(?:exec +)?[\w./][\w./+-]*(?:\s+|$)/;
 const PLAIN = /^(?:[\p{L}\p{N}_./+#*~[][\p{L}\p{N}_./+#*~[\]%|-]*|-\d[\d.]*|-inf(?:inity)?)$/iu;
 /** What may follow a colon: a port, a path, or a group of an IPv6 address, a MAC address or a time. */
-const AFTER_COLON = /^(?:[\da-f]{0,4}|\d{5}|\d\d[.+-]\d+|\d\dZ)\]?(?:\/[\w./-]*)?$/i;
+const AFTER_COLON = /^(?:[\da-f]{0,4}|\d{5}|\d\d(?:\.\d{1,3})?(?:Z|[+-]\d\d))\]?(?:\/[\w./-]*)?$/i;
 const MAIL_ADDRESS = /^[\w.+-]+@[\w-]+\.[\w.-]+$|^\w+@localhost$/;
 const IPV4_ADDRESS = /^\d{1,3}(?:\.\d{1,3}){3}(?:[:/]\d{1,5})?$/;
 const QUANTITY = /^(?:\d{1,5}(?:\.\d{1,3})?[a-z%]{0,3}|true|false|yes|no|on|off)$/i;
@@ -36,9 +36,13 @@ const SERVER = /^(?:[\w.-]*|\[[\da-f:.]+\])(?::\d{1,5})?(?:[/?#;]|$)/i;
 const PATH_SEGMENT = /^[a-z._-]{0,24}\d{0,2}$/;
 /** An alert agent may take the key of a service as its recipient. */
 const RECIPIENT_KEY = /^[\w-]{16,}$/;
+/** The only part of a drill's record that may be a command or a URL. */
+const DRILL_PROBE = /(?<="probe":")(?:[^"\\]|\\.)*/;
 
 /** Replaces everything in a named value that is not known to be harmless. */
 export function keepHarmlessParts(name: string, value: string, search: SecretSearch): string {
+  if (name === RUNNING_DRILL || name.startsWith(DRILL_CALENDAR_PREFIX))
+    return value.replace(DRILL_PROBE, (probe) => (isPlain(probe) ? probe : search.replace(probe)));
   if (search.isSecret(name) || parseSecretReference(value) || isDefinedByCluster(name))
     return replaceInValue(name, value, search);
   if (name === ENVIRONMENT_PARAMETER) return keepVariableNames(value, search);
@@ -46,12 +50,12 @@ export function keepHarmlessParts(name: string, value: string, search: SecretSea
   return hideFrom(harmlessLength(name, value, search), value, search);
 }
 
-/** The cluster gives these values their meaning, and its tools cannot work without them. A drill has a command. */
+/** The cluster gives these values their meaning, and its tools cannot work without them. */
 function isDefinedByCluster(name: string): boolean {
   return (
     [CLUSTER_OPTIONS, RESOURCE_META, OPERATION_META].some((table) => table.has(name)) ||
     /^(pcmk_|repair-of-)/.test(name) ||
-    (isOwnRecord(name) && name !== RUNNING_DRILL) ||
+    isOwnRecord(name) ||
     isMark({ name }) ||
     isPrivateAttribute(name)
   );

@@ -16,6 +16,7 @@ const MASKED = new RegExp(
     `(?:^|[\\s,;])${PLACEHOLDER}$`,
     `^(?:exec +)?[\\w./+-]+ +${PLACEHOLDER}\\s`,
     `${NAMED}(["'])${PLACEHOLDER}\\1`,
+    `"probe":"${PLACEHOLDER}"`,
     `${NAMED}${PLACEHOLDER}(?!\\*)`,
     `://(?:[^\\s"']{0,1024}[:/?#])?${PLACEHOLDER}(?!\\*)`,
   ].join('|'),
