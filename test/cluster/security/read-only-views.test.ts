@@ -9,12 +9,13 @@ import { until } from '../../harness/timing.ts';
 
 const PLANTED = /Inline[A-Z]\w*/g;
 
-/** An agent whose start fails, and repeats a whole command and a single word of it. */
+/** An agent that starts only `db`. Otherwise it fails, and repeats a whole command and a single word of it. */
 const AGENT = `#!/bin/sh
+if [ "$OCF_RESOURCE_INSTANCE $1" = 'db start' ]; then exec touch $0.started; fi
 case $1 in
 meta-data) echo '<resource-agent name="app"><parameters><parameter name="vault" private="1"/><parameter name="login"/></parameters></resource-agent>' ;;
 start) echo "ocf-exit-reason:connection refused: $OCF_RESKEY_check_command as \${OCF_RESKEY_check_command##* }" >&2; exit 1 ;;
-monitor) exit 7 ;;
+monitor) [ $OCF_RESOURCE_INSTANCE = db -a -e $0.started ] || exit 7 ;;
 esac
 `;
 
@@ -24,7 +25,7 @@ primitive web ocf:test:app params ip=192.0.2.1 vault=InlinePrivate check_command
   url="https://app:InlineLogin@db/health?key=InlineQuery" environment="MODE=InlineVariable" \\
   options="rw,password=InlineOption" config='{"auth":"InlineJson"}' \\
   op monitor interval=10s op_params passwd=InlineOperation
-primitive db ocf:holdfast:service params command="exec sleep 1000" ready_command="true -pInlineCheck"
+primitive db ocf:test:app params command="exec sleep 1000" ready_command="true -pInlineCheck"
 alert chat "/bin/true" attributes header="Bearer InlineHeader" to "https://chat.invalid/InlineHook"
 role watcher read xpath:"/cib"
 role switch write xpath:"//primitive/meta_attributes"
