@@ -164,7 +164,7 @@ for (const agent of ['mariadb', 'mysql'] as const) {
       });
 
       test('logs in to a replica as replication would, despite an anonymous account', async () => {
-        replica.queryUnlogged("create user ''@'192.0.2.%'");
+        replica.queryUnlogged(`create user ''@'192.0.2.%'; drop user holdfast@'${primary.address}'`);
         await primary.monitor();
         expect(rehearse(reports()).toPromote(replica.name)[0]?.reason).toContain('n1 cannot connect to it');
         expect([await replica.run('stop'), await replica.run('start')]).toEqual(['0', '0']);

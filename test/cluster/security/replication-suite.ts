@@ -30,7 +30,7 @@ interface Subject {
   readonly wasClear: boolean;
 }
 
-const managedPostgres: Engine = {
+export const managedPostgres: Engine = {
   ...postgres,
   database: {
     ...postgres.database,
