@@ -8,8 +8,10 @@ import { admittedAddresses, type Peers, rememberedPeers, rememberPeers } from '.
 import {
   ensureCertificate,
   ownCertificate,
+  PEERS_PEM,
   SERVER_PEM,
   trustedCertificates,
+  writeTrusted,
 } from '../shared/database/server-certificate.ts';
 
 let directory: string;
@@ -51,6 +53,15 @@ describe("a server's certificate", () => {
     expect(() => verify('2001:db8::1')).toThrow(/verification failed/);
     trust();
     expect(verify('2001:db8::1')).toContain('OK');
+  });
+
+  test.runIf(process.getuid?.() === 0)("belongs to the server's user in a directory of root", () => {
+    ensureCertificate(directory, 'n1');
+    ensureCertificate(directory, 'n1', { uid: 65_534, gid: 65_534 });
+    writeTrusted(directory, 'text');
+    expect([SERVER_PEM, PEERS_PEM].map((name) => statSync(join(directory, name)).uid)).toEqual([
+      65_534, 65_534,
+    ]);
   });
 
   test.each([

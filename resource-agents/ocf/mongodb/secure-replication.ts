@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Identity } from '@holdfast/agent-sdk';
 import type { CopyReport } from '@holdfast/model';
 import type { Db } from 'mongodb';
 import {
@@ -8,7 +9,6 @@ import {
   rememberedPeers,
   rememberPeers,
   sourceAddresses,
-  writeServerFile,
 } from '../../shared/database/peers.ts';
 import {
   ensureCertificate,
@@ -16,6 +16,7 @@ import {
   PEERS_PEM,
   SERVER_PEM,
   trustedCertificates,
+  writeTrusted,
 } from '../../shared/database/server-certificate.ts';
 import { readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
 import type { MemberReport } from './member-report.ts';
@@ -27,16 +28,18 @@ import type { Context } from './parameters.ts';
  */
 
 /** Writes the certificates, and returns the server's options for them. @param online undefined without the cluster */
-export function tlsArguments(context: Context, online: Peers | undefined): string[] {
+export function tlsArguments(context: Context, user: Identity, online: Peers | undefined): string[] {
   const { dbpath, tls_certificate, tls_ca } = context.parameters;
   if (tls_certificate !== undefined)
     return ['--tlsMode=requireTLS', `--tlsCertificateKeyFile=${tls_certificate}`, `--tlsCAFile=${tls_ca}`];
   const node = context.nodeName ?? 'localhost';
-  ensureCertificate(dbpath, node);
+  ensureCertificate(dbpath, node, user);
   const peers = new Map([...rememberedPeers(dbpath), ...(online ?? [])]);
   const hasChangedOver = [...peers.values()].some(({ tls }) => tls === 'verified');
   peers.set(node, { sources: [], certificate: ownCertificate(dbpath) });
-  writeRunFile(loadedFile(context), writeTrusted(dbpath, peers));
+  const trusted = trustedCertificates(peers);
+  writeTrusted(dbpath, trusted);
+  writeRunFile(loadedFile(context), trusted);
   return [
     `--tlsMode=${hasChangedOver ? 'preferTLS' : 'allowTLS'}`,
     `--tlsCertificateKeyFile=${join(dbpath, SERVER_PEM)}`,
@@ -74,8 +77,9 @@ export async function secureMember(
     await publishPeer(context, await readPeers(context), entry),
     [],
   );
-  if (trustedCertificates(peers).trim() !== readIfPresent(loadedFile(context))) {
-    const trusted = writeTrusted(dbpath, peers);
+  const trusted = trustedCertificates(peers);
+  if (trusted.trim() !== readIfPresent(loadedFile(context))) {
+    writeTrusted(dbpath, trusted);
     await admin.command({ rotateCertificates: 1 });
     writeRunFile(loadedFile(context), trusted);
   }
@@ -103,12 +107,6 @@ async function changeOver(admin: Db, { replicaSet, role }: MemberReport): Promis
   await admin.command({ dropConnections: 1, hostAndPort: replicaSet.members.map(({ host }) => host) });
   const { syncSourceHost } = await admin.command({ replSetGetStatus: 1 });
   if (role === 'replica' && syncSourceHost) await admin.command({ replSetSyncFrom: syncSourceHost });
-}
-
-function writeTrusted(dbpath: string, peers: Peers): string {
-  const trusted = trustedCertificates(peers);
-  if (readIfPresent(join(dbpath, PEERS_PEM)) !== trusted.trim()) writeServerFile(dbpath, PEERS_PEM, trusted);
-  return trusted;
 }
 
 /** This file has the certificates that the running server trusts. */

@@ -64,7 +64,7 @@ export async function startServer(context: Context): Promise<void> {
   const logFile = logOf(context);
   writeRunFile(logStartFile(context), String(statSync(logFile, { throwIfNoEntry: false })?.size ?? 0));
   const server = new SupervisedProcess(context);
-  const tls = tlsArguments(context, await withCluster(context, () => readPeers(context)));
+  const tls = tlsArguments(context, identity, await withCluster(context, () => readPeers(context)));
   const command = { command: mongodPath(context), args: [...serverArguments(context), ...tls], cwd: '/' };
   await server.start({ ...command, env: serverEnvironment(context), logFile, ...identity });
   const hasAnswered = await context.waitUntil(

@@ -186,10 +186,15 @@ export async function bringUp(first: Context, need: Repair): Promise<void> {
   }
   // The monitors report a server that refuses the agent.
   const facts = await readServerStatus(context).catch(() => undefined);
-  if (facts) await applyShared(context, true);
-  if (facts) await maintainTls(context, facts).catch(({ message }: Error) => context.log('warn', message));
   await refreshNeverPromoted(context);
-  if (facts) await reconcileStandby(context, await readClusterView(context), facts);
+  if (!facts) return;
+  await applyShared(context, true);
+  const view = await readClusterView(context);
+  // The monitors leave this out while there is no primary, and this server may be the next one.
+  await Promise.all([announcePeer(context, view, facts), maintainTls(context, facts)]).catch(
+    ({ message }: Error) => context.log('warn', message),
+  );
+  await reconcileStandby(context, view, facts);
 }
 
 function waiting(reason: string, pauseMs = PAUSE_MS): Step {

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { type AgentContext, AgentError, unlessAbsent } from '@holdfast/agent-sdk';
+import { type AgentContext, AgentError, type Identity, unlessAbsent } from '@holdfast/agent-sdk';
 import { decodeKeyValues, encodeKeyValues, resourceIdOf } from '@holdfast/model';
 import { replaceFileSync } from '@holdfast/store/files';
 
@@ -114,11 +114,12 @@ export function sourceAddresses(): string[] {
   return addresses.map(({ address }) => address);
 }
 
-/** Replaces a file that only the owner of the data directory can read. */
-export function writeServerFile(directory: string, name: string, text: string): void {
+/** Replaces a file that only its owner can read. @param owner by default, that of the data directory */
+export function writeServerFile(directory: string, name: string, text: string, owner: Identity = {}): void {
   // PostgreSQL's backups skip this prefix. The pid keeps concurrent actions apart.
   const temporary = join(directory, `pgsql_tmp.${name}-${process.pid}`);
-  replaceFileSync(join(directory, name), text, { mode: 0o600, owner: statSync(directory), temporary });
+  const { uid, gid } = { ...statSync(directory), ...owner };
+  replaceFileSync(join(directory, name), text, { mode: 0o600, owner: { uid, gid }, temporary });
 }
 
 function networkOf(address: string, netmask: string): string {

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Identity } from '@holdfast/agent-sdk';
 import type { Peer } from '../database/peers.ts';
 import { ensureCertificate, ownCertificate, SERVER_PEM } from '../database/server-certificate.ts';
 import { ownAddress } from './addresses.ts';
@@ -7,10 +8,10 @@ import { optionValue, startedOptions } from './pending-restart.ts';
 import type { ReplicationState } from './server-state.ts';
 
 /** Returns the options that give the server a certificate, unless the DBA has set up TLS or has turned it off. */
-export function tlsOptions(context: Context): string[] {
+export function tlsOptions(context: Context, user: Identity): string[] {
   if (!needsCertificate(context)) return [];
   const { datadir } = context.parameters;
-  ensureCertificate(datadir, ownAddress(context));
+  ensureCertificate(datadir, ownAddress(context), user);
   const ca =
     optionValue(context, startedOptions(context), 'ssl_ca') === undefined &&
     context.flavor.defaultCa?.(context);

@@ -60,7 +60,7 @@ export async function startServer(context: Context, more: readonly string[] = []
       ...userOption(context),
       ...given,
       ...required,
-      ...tlsOptions(context),
+      ...tlsOptions(context, identity),
       ...more,
     ],
     cwd: datadir,

@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Peers, writeServerFile } from '../database/peers.ts';
-import { PEERS_PEM, trustedCertificates } from '../database/server-certificate.ts';
+import type { Peers } from '../database/peers.ts';
+import { PEERS_PEM, trustedCertificates, writeTrusted } from '../database/server-certificate.ts';
 import { readIfPresent, writeRunFile } from '../processes/run-files.ts';
 import { type Context, runFile } from './flavor.ts';
 
@@ -31,9 +32,7 @@ export function serverProtection(context: Context, address: string): Protection 
   // AppArmor and SELinux let the server read little else than its data directory.
   const path = join(datadir, PEERS_PEM);
   const result = protection(context, address, path);
-  const trusted = readIfPresent(runFile(context, '.peers.pem'));
-  if (result.ca === path && readIfPresent(path) !== trusted)
-    writeServerFile(datadir, PEERS_PEM, `${trusted}\n`);
+  if (result.ca === path) writeTrusted(datadir, readFileSync(runFile(context, '.peers.pem'), 'utf8'));
   return result;
 }
 
