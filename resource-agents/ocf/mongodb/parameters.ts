@@ -1,4 +1,4 @@
-import { type AgentContext, parameter } from '@holdfast/agent-sdk';
+import { type AgentContext, type Identity, identityOfUser, parameter } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
 
 /** The value of `keyfile` that turns access control off. */
@@ -52,4 +52,9 @@ export type Context = AgentContext<typeof PARAMETERS>;
 /** Returns the id of the primitive, without the clone instance number. */
 export function resourceId({ instance }: Context): string {
   return resourceIdOf(instance);
+}
+
+/** Returns the server's system user. If the agent is not root, the server runs as the agent's user. */
+export async function serverUser({ parameters }: Context): Promise<Identity> {
+  return process.getuid?.() === 0 ? identityOfUser(parameters.user) : {};
 }

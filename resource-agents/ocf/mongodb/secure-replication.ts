@@ -20,7 +20,7 @@ import {
 } from '../../shared/database/server-certificate.ts';
 import { readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
 import type { MemberReport } from './member-report.ts';
-import type { Context } from './parameters.ts';
+import { type Context, serverUser } from './parameters.ts';
 
 /*
  * A server in the mode allowTLS accepts TLS, and one in preferTLS also uses it to reach all other members. A set
@@ -65,6 +65,9 @@ export async function secureMember(
   if (tls_certificate !== undefined) return {};
   const { tlsMode } = await admin.command({ getParameter: 1, tlsMode: 1 });
   if (tlsMode === 'disabled') return { pendingRestart: ['net.tls.mode'] };
+  // A new certificate replaces a damaged one, and is loaded below.
+  if (!ownCertificate(dbpath))
+    ensureCertificate(dbpath, context.nodeName ?? 'localhost', await serverUser(context));
   const isPreferred = tlsMode !== 'allowTLS';
   const entry = {
     sources: sourceAddresses(),

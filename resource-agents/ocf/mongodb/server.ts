@@ -1,7 +1,7 @@
 import { readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { AgentError, identityOfUser, ReplicationBoard, SupervisedProcess } from '@holdfast/agent-sdk';
+import { AgentError, ReplicationBoard, SupervisedProcess } from '@holdfast/agent-sdk';
 import { stopForeignServer } from '../../shared/database/foreign-server.ts';
 import { readPeers } from '../../shared/database/peers.ts';
 import { serverEnvironment } from '../../shared/database/server-environment.ts';
@@ -9,7 +9,7 @@ import { leaveHostProcess } from '../../shared/processes/host-process.ts';
 import { readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
 import { isSilence, NoResponseError, withCluster, withServer } from './connection.ts';
 import { decideStart, prepareDirectory, type StartDecision } from './data-directory.ts';
-import { type Context, NO_KEYFILE } from './parameters.ts';
+import { type Context, NO_KEYFILE, serverUser } from './parameters.ts';
 import { tlsArguments } from './secure-replication.ts';
 import { mongodPath } from './validate.ts';
 
@@ -58,8 +58,7 @@ export async function startServer(context: Context): Promise<void> {
   if ('obstacle' in decision) return writeRunFile(phaseFile(context), decision.obstacle);
   leaveHostProcess();
   writeRunFile(phaseFile(context), RECOVERING);
-  const { user } = context.parameters;
-  const identity = process.getuid?.() === 0 ? await identityOfUser(user) : {};
+  const identity = await serverUser(context);
   prepareDirectory(context, identity, decision.isJoining);
   const logFile = logOf(context);
   writeRunFile(logStartFile(context), String(statSync(logFile, { throwIfNoEntry: false })?.size ?? 0));

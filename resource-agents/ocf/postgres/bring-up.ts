@@ -59,9 +59,10 @@ import {
   UnrewindableError,
   wasShutDownCleanly,
 } from './rewind.ts';
-import { announcePeer, maintainTls, notePeers } from './secure-replication.ts';
+import { announcePeer, notePeers } from './secure-replication.ts';
 import { damageInLog, endOfServerLog } from './server-log.ts';
 import { becomeStandby, isStandby, readServerStatus } from './server-status.ts';
+import { maintainTls } from './server-tls.ts';
 import { applyShared, writePassword } from './shared-configuration.ts';
 import { answersQueries, logOf, startServer } from './start-server.ts';
 import { clearWaiting, offerStoppedPrimary } from './stopped-primary.ts';

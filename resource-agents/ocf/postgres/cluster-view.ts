@@ -51,10 +51,12 @@ const SIGNIFICANT_FIELDS = [
 /** TCP keepalives in seconds. A dead node does not close its connections, so a base backup would hang. */
 const KEEPALIVES = { keepalives_idle: '10', keepalives_interval: '5', keepalives_count: '4' } as const;
 
-/** What a connection demands of a server that offers it. GSSAPI encryption would take the place of TLS. */
+/** If the user had a file root.crt, libpq would check the server against it. GSSAPI would take the place of TLS. */
+const TLS = { sslmode: 'require', sslrootcert: '/nonexistent', gssencmode: 'disable' } as const;
+/** What a connection demands of a server that offers it. */
 const DEMANDS = {
-  encrypted: { sslmode: 'require' },
-  verified: { sslmode: 'require', gssencmode: 'disable', channel_binding: 'require' },
+  encrypted: { ...TLS, channel_binding: 'disable' },
+  verified: { ...TLS, channel_binding: 'require' },
 } as const;
 
 /** The replication record and the reports of all instances of the database, as seen from one node. */

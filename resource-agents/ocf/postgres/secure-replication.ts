@@ -1,5 +1,7 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 import {
   type Peer,
   type Peers,
@@ -7,25 +9,15 @@ import {
   rememberPeers,
   sourceAddresses,
 } from '../../shared/database/peers.ts';
-import { ensureCertificate, SERVER_PEM } from '../../shared/database/server-certificate.ts';
-import { AUTO_CONF } from './auto-conf.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { mainFile, settingsIn } from './configuration-files.ts';
 import { type Context, hostsOf, isManaged } from './parameters.ts';
 import type { ServerStatus } from './server-status.ts';
-import { changeSettingsLocked } from './settings-locks.ts';
 
 /*
  * A standby verifies its primary by SCRAM with channel binding: the server proves that it knows the password, and that
- * it is the end of this TLS connection. That works with any certificate, whatever its issuer, names and dates, so the
- * server keeps the one that its clients know. It gets one from the agent only if it has none.
+ * it is the end of this TLS connection. That works whatever the certificate's issuer, names and dates, so the
+ * server keeps the one that its clients know.
  */
-
-const OWN_SETTINGS: Readonly<Record<string, string>> = {
-  ssl: 'on',
-  ssl_cert_file: SERVER_PEM,
-  ssl_key_file: SERVER_PEM,
-};
 
 /** Tells the other nodes where this one connects from. The first report must follow this. @throws AgentError */
 export function announcePeer(
@@ -46,44 +38,30 @@ export async function notePeers(context: Context, view: ClusterView, status?: Se
   await rememberPeers(context, context.parameters.pgdata, peers, reporting);
 }
 
-/** Turns TLS on in a server whose configuration says nothing of it, and gives way once it does. */
-export async function maintainTls(context: Context, status: ServerStatus): Promise<void> {
-  const own = ownSettings(context);
-  if (own.length > 0) {
-    const isConfigured = settingsIn(mainFile(context)).some(([name]) => Object.hasOwn(OWN_SETTINGS, name));
-    if (isConfigured)
-      await changeSettingsLocked(context, status, Object.fromEntries(own.map((name) => [name, undefined])));
-  } else if (status.tls.isUnconfigured) {
-    writeCertificate(context);
-    await changeSettingsLocked(context, status, OWN_SETTINGS);
-  }
-}
-
-/** Precedes each start, because a rewind or a restore can leave the settings without a usable file. */
-export function prepareCertificate(context: Context): void {
-  if (ownSettings(context).length > 0) writeCertificate(context);
-}
-
-/** Returns the names of the settings with which the agent has turned TLS on. */
-export function ownSettings({ parameters }: Context): string[] {
-  const present = new Map(settingsIn(join(parameters.pgdata, AUTO_CONF)));
-  const names = Object.keys(OWN_SETTINGS).filter((name) => present.get(name) === OWN_SETTINGS[name]);
-  return names.some((name) => name !== 'ssl') ? names : [];
-}
-
-function writeCertificate({ parameters, nodeName }: Context): void {
-  ensureCertificate(parameters.pgdata, nodeName ?? 'localhost');
-}
-
 /** Returns what a standby may demand of this server without being refused. */
 function tlsOf(context: Context, { tls }: ServerStatus, known: Peer['tls']): Peer['tls'] {
   if (!tls.isOn) return undefined;
+  const best = allowsBinding(resolve(context.parameters.pgdata, tls.certificateFile))
+    ? 'verified'
+    : 'encrypted';
+  if (isManaged(context)) return best;
   // The rules in the file are not yet those of the server.
   if (tls.rules === null) return known;
-  if (isManaged(context)) return 'verified';
   const { replication_user: role } = context.parameters;
   const applies = (user: string) => user === role || user === 'all' || /^[+/]/.test(user);
   const rules = tls.rules.filter(({ users, method }) => users.some(applies) && method !== 'reject');
   if (rules.some(({ type }) => type === 'hostnossl')) return undefined;
-  return rules.every(({ method }) => method === 'scram-sha-256') ? 'verified' : 'encrypted';
+  return rules.every(({ method }) => method === 'scram-sha-256') ? best : 'encrypted';
+}
+
+/** Channel binding hashes a certificate as its signature does, and some kinds of signature name no hash. */
+function allowsBinding(path: string): boolean {
+  try {
+    return !/^(ed25519|ed448|rsassaPss)$/i.test(
+      new X509Certificate(readFileSync(path)).signatureAlgorithm ?? '',
+    );
+  } catch {
+    // The server goes on with the certificate that it has loaded.
+    return true;
+  }
 }

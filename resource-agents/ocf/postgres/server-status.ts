@@ -97,6 +97,7 @@ export interface ServerStatus extends Durability {
   readonly hasTitles: boolean;
   readonly tls: {
     readonly isOn: boolean;
+    readonly certificateFile: string;
     /** Whether the server supports TLS, and no setting concerns it. */
     readonly isUnconfigured: boolean;
     /** The kinds of rules that a standby could meet. Null if their file has changed since the last reload. */
@@ -139,6 +140,7 @@ select json_build_object(
       where item like 'default_transaction_read_only=%'),
   'hasTitles', current_setting('update_process_title')::boolean,
   'tls', json_build_object('isOn', current_setting('ssl')::boolean,
+    'certificateFile', current_setting('ssl_cert_file'),
     'isUnconfigured', current_setting('ssl_library') <> ''
       and not exists (select from pg_settings where name like 'ssl%' and source <> 'default')
       and not exists (select from files where name like 'ssl%'),

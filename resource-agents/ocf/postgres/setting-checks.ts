@@ -5,6 +5,7 @@ import { programDirectory, runAsServerUser } from '../../shared/database/server-
 import { mainFile, settingsIn } from './configuration-files.ts';
 import type { ManagedSection } from './managed-section.ts';
 import type { Context } from './parameters.ts';
+import { ownSettings } from './server-tls.ts';
 
 /** The settings that the agent sets itself, or by which it and the other nodes find the server. */
 const RESERVED = new RegExp(
@@ -70,7 +71,7 @@ function neededPaths(context: Context, settings: ReadonlyMap<string, string>, na
   const path = (setting: string, fallback = '') =>
     resolve(context.parameters.pgdata, all.get(setting) ?? fallback);
   const isOn = (setting: string) => /^(on|true|yes|1)$/i.test(all.get(setting) ?? '');
-  if (name === 'ssl' && isOn(name))
+  if (name === 'ssl' && isOn(name) && !ownSettings(context).includes('ssl_key_file'))
     return [path('ssl_cert_file', 'server.crt'), path('ssl_key_file', 'server.key')];
   if (/^(logging_collector|log_directory)$/.test(name) && isOn('logging_collector'))
     // The server creates a directory only inside its own.

@@ -11,8 +11,8 @@ import { AUTO_CONF } from './auto-conf.ts';
 import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { ManagedSection } from './managed-section.ts';
 import { type Context, isManaged } from './parameters.ts';
-import { ownSettings } from './secure-replication.ts';
 import { query } from './server-status.ts';
+import { ownSettings } from './server-tls.ts';
 import { settingsProblem } from './setting-checks.ts';
 
 /*

@@ -6,9 +6,9 @@ import { allGroups, lastLine, runAsServerUser } from '../../shared/database/serv
 import { removeStaleLocks } from '../../shared/processes/server-processes.ts';
 import { raisedSettings } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
-import { prepareCertificate } from './secure-replication.ts';
 import { configErrorIn } from './server-log.ts';
 import { isStandby, readServerStatus, refusalIn } from './server-status.ts';
+import { prepareTls } from './server-tls.ts';
 import { applyShared } from './shared-configuration.ts';
 
 /** The usual errors during a start, which need no closer look. */
@@ -21,7 +21,7 @@ const STARTING = /the database system is|No such file|Connection refused/;
 export async function startServer(context: Context, overrides: readonly string[] = []): Promise<void> {
   const { pgdata, options } = context.parameters;
   removeStaleLocks(pgdata, pgdata, 0);
-  prepareCertificate(context);
+  prepareTls(context);
   await applyShared(context, false);
   await configuredValue(context, 'port');
   const settings = fileArguments(context);

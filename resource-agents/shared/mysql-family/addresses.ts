@@ -59,13 +59,14 @@ export class Addresses {
   /** Publishes this node's entry, and returns those of all nodes. @throws AgentError */
   async announce(tls?: Pick<Peer, 'tls' | 'certificate'>): Promise<Peers> {
     const context = this.#context;
-    await this.#all();
+    const known = await this.#all();
     const sources = [...sourceAddresses(), ownAddress(context)];
     this.#peers = await publishPeer(context, this.#peers, {
       ...this.#peers.get(context.nodeName ?? ''),
       ...tls,
       sources,
     });
+    noteServers(context, known, this.#peers);
     return this.#peers;
   }
 

@@ -4,7 +4,6 @@ import type { AgentContext, ReplicationBoard, replication } from '@holdfast/agen
 import type { LocalData } from '@holdfast/model';
 import type { PARAMETERS } from './parameters.ts';
 import type { ReplicationState } from './server-state.ts';
-import type { Protection } from './trusted-servers.ts';
 
 type DataPosition = replication.DataPosition;
 type ReplicationRecord = replication.ReplicationRecord;
@@ -25,6 +24,14 @@ export interface SqlClient {
   rows(statements: string, timeoutMs?: number): Promise<Row[]>;
   /** Runs every statement and ignores their errors. */
   attempt(statements: string): Promise<void>;
+}
+
+/** How a connection to another server is protected. */
+export interface Protection {
+  /** Whether the server accepts TLS. */
+  readonly isEncrypted: boolean;
+  /** The file against which its certificate is verified; empty if there is none. */
+  readonly ca: string;
 }
 
 /** A server to replicate from. */

@@ -3,15 +3,19 @@ import type { Identity } from '@holdfast/agent-sdk';
 import type { Peer } from '../database/peers.ts';
 import { ensureCertificate, ownCertificate, SERVER_PEM } from '../database/server-certificate.ts';
 import { ownAddress } from './addresses.ts';
-import type { Context } from './flavor.ts';
+import { type Context, readRunFile, writeRunFile } from './flavor.ts';
 import { optionValue, startedOptions } from './pending-restart.ts';
 import type { ReplicationState } from './server-state.ts';
+
+const SERVED = '.certificate';
 
 /** Returns the options that give the server a certificate, unless the DBA has set up TLS or has turned it off. */
 export function tlsOptions(context: Context, user: Identity): string[] {
   if (!needsCertificate(context)) return [];
   const { datadir } = context.parameters;
   ensureCertificate(datadir, ownAddress(context), user);
+  // The server keeps this certificate, whatever becomes of the file.
+  writeRunFile(context, SERVED, ownCertificate(datadir) ?? '');
   const ca =
     optionValue(context, startedOptions(context), 'ssl_ca') === undefined &&
     context.flavor.defaultCa?.(context);
@@ -24,7 +28,7 @@ export function tlsOptions(context: Context, user: Identity): string[] {
 
 /** Returns what the other nodes may demand of the running server. */
 export function offeredTls(context: Context, state: ReplicationState): Pick<Peer, 'tls' | 'certificate'> {
-  const certificate = isPinned(state) ? ownCertificate(context.parameters.datadir) : undefined;
+  const certificate = isPinned(state) ? readRunFile(context, SERVED) : undefined;
   return { certificate, tls: certificate ? 'verified' : state.certificateFile ? 'encrypted' : undefined };
 }
 

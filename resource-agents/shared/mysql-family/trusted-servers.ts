@@ -3,15 +3,7 @@ import { join } from 'node:path';
 import type { Peers } from '../database/peers.ts';
 import { PEERS_PEM, trustedCertificates, writeTrusted } from '../database/server-certificate.ts';
 import { readIfPresent, writeRunFile } from '../processes/run-files.ts';
-import { type Context, runFile } from './flavor.ts';
-
-/** How a connection to another server is protected. */
-export interface Protection {
-  /** Whether the server accepts TLS. */
-  readonly isEncrypted: boolean;
-  /** The file against which its certificate is verified; empty if there is none. */
-  readonly ca: string;
-}
+import { type Context, type Protection, runFile } from './flavor.ts';
 
 /** Keeps what the servers have published, for the processes that outlive the action. */
 export function noteServers(context: Context, addresses: ReadonlyMap<string, string>, peers: Peers): void {

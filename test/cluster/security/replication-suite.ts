@@ -5,6 +5,7 @@ import type { Machine } from '../../harness/namespaces/machine.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
 import { until } from '../../harness/timing.ts';
 import { PROGRAMS } from '../databases/fixtures/postgres.ts';
 import { type Engine, mariadb, mysql, postgres } from '../databases/random/engines.ts';
@@ -105,6 +106,11 @@ export const SUBJECTS = {
   },
 } satisfies Record<string, Subject>;
 
+/** Returns a command that writes a key and its self-signed certificate into one file. */
+function makeCertificate(kind: string, path: string, owner: string): string {
+  return `openssl req -x509 -newkey ${kind} -nodes -subj /CN=db -keyout - > ${path} 2> /dev/null; chown ${owner} ${path}; chmod 600 ${path}`;
+}
+
 /** Tests the replication of a new database, or of one that begins under the last release. */
 export function testEncryptedReplication(subject: Subject, begin: 'new' | 'upgraded'): void {
   const { engine, store, read, verification, logIn, wasClear } = subject;
@@ -180,6 +186,55 @@ export function testEncryptedReplication(subject: Subject, begin: 'new' | 'upgra
       if (!logIn) return;
       await expect(cluster.network.run(...logIn)).rejects.toThrow(/pg_hba.conf rejects|account is locked/i);
     });
+
+    if (begin === 'new' && engine === managedPostgres)
+      test.each([
+        ['an RSA', 'rsa:2048', 'require'],
+        ['an Ed25519', 'ed25519', 'disable'],
+      ])('uses %s certificate of the DBA, beside an unrelated root.crt', async (_, kind, binding) => {
+        for (const node of cluster.machines)
+          await node.script(
+            `${makeCertificate(kind, `/srv/pg/${binding}.pem`, 'postgres')}; mkdir -p /srv/home/.postgresql
+            ${makeCertificate('rsa:2048', '/srv/home/.postgresql/root.crt', 'postgres')}`,
+          );
+        const primary = await databases.awaitHealthy();
+        const settings = ['cert', 'key'].map((each) => `--set ssl_${each}_file=/srv/pg/${binding}.pem`);
+        await databases.command(primary, `db settings pg ${settings.join(' ')}`);
+        await until('the certificate', 60_000, async () =>
+          (await databases.query(primary, 'show ssl_cert_file')).includes(binding),
+        );
+        await databases.query(primary, 'select pg_terminate_backend(pid) from pg_stat_replication');
+        await replicate(`${PREFIX}With${binding}`);
+        for (const replica of replicasOf(primary))
+          expect(await databases.query(replica, 'show primary_conninfo')).toContain(
+            `channel_binding='${binding}'`,
+          );
+        expect(await capture.take()).toEqual([]);
+      });
+
+    if (begin === 'new' && engine.dataDirectory === 'mysql')
+      test('refuses a source with another certificate than its node has published', async () => {
+        const primary = await databases.awaitHealthy();
+        const [replica] = replicasOf(primary) as [Machine];
+        const file = '/srv/mysql/holdfast-server.pem';
+        const load = () =>
+          databases.query(
+            primary,
+            engine.name === 'MySQL' ? 'set sql_log_bin = 0; alter instance reload tls' : 'flush local ssl',
+          );
+        const name = `-addext subjectAltName=IP:${addressOf('link0', cluster.machines.indexOf(primary) + 1)}`;
+        await primary.script(
+          `cp -p ${file} /srv/kept.pem; ${makeCertificate(`rsa:2048 ${name}`, file, 'mysql')}`,
+        );
+        await load();
+        await databases.query(replica, 'stop replica io_thread; start replica io_thread');
+        await until('the refusal', 60_000, async () =>
+          /SSL.*(verif|self.signed)/i.test(await databases.query(replica, 'show replica status')),
+        );
+        await primary.script(`cp -p /srv/kept.pem ${file}`);
+        await load();
+        await expectAllCommits();
+      });
 
     if (begin === 'new')
       test('stays encrypted while a replaced host copies the data, and after a failover', async () => {

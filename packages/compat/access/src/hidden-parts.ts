@@ -49,7 +49,7 @@ export function statedHiddenPart(
   return undefined;
 }
 
-/** Returns true for an element that is stated as a reader sees it. Without agent metadata, that is a bare placeholder. */
+/** Returns true for an element that is stated as a reader sees it. Without metadata, that is a bare placeholder. */
 function isMaskedCopy(rights: EffectivePermissions, real: AccessNode, { attributes }: XmlOutput): boolean {
   const shown = rights.harmlessAttributes(real);
   const names = Object.keys({ ...shown, ...attributes });

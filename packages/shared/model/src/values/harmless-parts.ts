@@ -13,8 +13,11 @@ import { ENVIRONMENT_PARAMETER, parseSecretReference } from './secret-references
  */
 
 const COMMAND_NAME = /(command|cmd|script|exec|program)$/i;
-const LIST_NAME =
-  /(^|_)(((host|node|db|ip|server|device|port)_?(list|map))|(host|node|server|port|portal|route|rule|database|pooler|device|service)s|addresses|track|holds|disposable)$/i;
+const LIST_NAME = new RegExp(
+  '(^|_)((host|node|db|ip|server|device|port)_?(list|map)|addresses|track|holds|disposable|' +
+    '(host|node|server|port|portal|route|rule|database|pooler|device|service)s)$',
+  'i',
+);
 const OPTIONS_NAME = /opt(ion)?s$/i;
 /** Names of identifiers in which a colon does not begin a password. */
 const IDENTIFIER_NAME = /(^|_)(image|iqn|nqn|agent|initiators|roles)$/i;
@@ -70,6 +73,8 @@ function harmlessLength(name: string, value: string, search: SecretSearch): numb
   if (DOUBTFUL_NAME.test(name) && !/^(\/|(true|false|yes|no|on|off|0|1)$)/i.test(value)) return 0;
   if (name === 'recipient' && RECIPIENT_KEY.test(value)) return 0;
   if (IDENTIFIER_NAME.test(name) && /^[\w./: -]*$/.test(value)) return value.length;
+  // Only the options of a rule, which are NAME=VALUE, can have a password.
+  if (name === 'hba') return value.indexOf('=') + 1 || value.length;
   if (isPlain(value)) return value.length;
   const isList = LIST_NAME.test(name);
   if (!isList && value.startsWith('/')) return PROGRAM.exec(value)?.[0].length ?? 0;
@@ -77,9 +82,10 @@ function harmlessLength(name: string, value: string, search: SecretSearch): numb
   const hasWords = isList || (OPTIONS_NAME.test(name) && !/\s/.test(value));
   for (const { 0: item, index } of value.matchAll(/[^\s,;]+/g)) {
     if (hasWords ? isPlain(item) : IPV4_ADDRESS.test(item)) continue;
-    const [, key, setting = ''] = /^(\w[\w.]*)=(?=[^=])(.*)$/.exec(item) ?? [];
+    const [, key, setting = ''] = /^(\w[\w.-]*)=(?=[^=])(.*)$/.exec(item) ?? [];
     if (key === undefined) return index;
-    const isHarmless = QUANTITY.test(setting) || (ADDRESS_SETTING.test(key) && isPlain(setting));
+    const isAddress = ADDRESS_SETTING.test(key) || name === 'hosts';
+    const isHarmless = QUANTITY.test(setting) || (isAddress && isPlain(setting));
     if (!isHarmless || search.isSecret(key) || DOUBTFUL_NAME.test(key)) return index + key.length + 1;
   }
   return value.length;
