@@ -21,7 +21,7 @@ export interface GuardKeeperOptions {
   readonly seen: Pick<Cluster, 'self' | 'configuration'>;
   readonly node: () => Pick<NodeInspection, 'authority' | 'featureLevel' | 'holders'>;
   readonly isInMaintenance: (instance: string, node: string) => boolean;
-  readonly units: Pick<UnitWatcher, 'unitsOf' | 'read'>;
+  readonly units: Pick<UnitWatcher, 'unitsOf' | 'read' | 'runningAmong'>;
   readonly permits: Pick<UnitPermits, 'isKnown' | 'set'>;
   readonly guards: Pick<UnitGuards, 'list' | 'write' | 'remove'>;
   /** Makes systemd read the units' files again. Returns false if it does not answer. */
@@ -60,10 +60,21 @@ export class GuardKeeper implements Observer {
     this.#timer = setInterval(() => void this.update(), TICK_MS).unref();
   }
 
-  /** The guards and permits stay, because the units may go on running. */
+  /**
+   * The guards stay, and so do the permits of the units that go on running. The other permits of a maintenance go,
+   * because nothing would revoke them at its end.
+   */
   stop(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
+    const { units, permits } = this.#options;
+    const running = units.runningAmong(this.#subjects.map(({ agent }) => agent));
+    const kept = new Set(running.flatMap((agent) => this.#namesOf(agent)));
+    permits.set(
+      [...this.#opened.keys()].filter((unit) => !kept.has(unit)),
+      'maintenance',
+      false,
+    );
   }
 
   /** A new status follows the probes of a new resource. */
@@ -134,7 +145,7 @@ export class GuardKeeper implements Observer {
     const agents = this.#subjects.map(({ agent }) => agent);
     const unread = agents.filter((each) => units.unitsOf(each).length === 0);
     // Silence of systemd does not show that a guard is no longer needed.
-    if (unread.length > 0 && !(await units.read(unread))) return;
+    if ((unread.length > 0 && !(await units.read(unread))) || this.#timer === undefined) return;
     this.#updatePermits();
     const wanted = new Map(agents.flatMap((agent) => this.#namesOf(agent).map((unit) => [unit, agent])));
     for (const [unit, agent] of wanted)

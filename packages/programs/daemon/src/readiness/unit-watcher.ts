@@ -102,6 +102,12 @@ export class UnitWatcher implements Observer {
     return unit ? [unit, ...workingParts(unit, this.#units)] : [];
   }
 
+  /** Returns those of the agents whose units seem to run here. systemd is not asked. */
+  runningAmong(agents: readonly string[]): string[] {
+    const isActive = activityTest();
+    return agents.filter((agent) => this.#instanceOf(agent).some(isActive));
+  }
+
   /** Asks systemd about the units of these agents. Returns false if it does not answer. */
   async read(agents: readonly string[]): Promise<boolean> {
     const query = this.#options.query();
@@ -139,10 +145,7 @@ export class UnitWatcher implements Observer {
       ({ agent, managed, maintenance }) =>
         isAttended && managed && !maintenance && unitOf(agent) !== undefined,
     );
-    const invoked = new Set(invocations());
-    // A timer has no processes, so only the last reading shows its state.
-    const isActive = (unit: UnitProperties) =>
-      unit.name.endsWith('.service') ? invoked.has(`invocation:${unit.name}`) : !isDown(unit);
+    const isActive = activityTest();
     const here = resources.filter(({ nodes }) => nodes.includes(self));
     await this.#watchUpgrades(here, isActive);
     // Two resources may share a unit.
@@ -241,6 +244,12 @@ export class UnitWatcher implements Observer {
 }
 
 /** The directory is in memory, and is read synchronously because the thread pool may be waiting for a stalled disk. */
+/** Returns a test of whether a unit runs now. A timer has no processes, so only the last reading shows its state. */
+function activityTest(): (unit: UnitProperties) => boolean {
+  const invoked = new Set(invocations());
+  return (unit) => (unit.name.endsWith('.service') ? invoked.has(`invocation:${unit.name}`) : !isDown(unit));
+}
+
 function invocations(): string[] {
   try {
     return readdirSync(INVOCATIONS);

@@ -21,6 +21,7 @@ function host(statements: string, onError = (error: unknown): void => expect.unr
     featureLevel: 11,
     holders: new Map([['web', [{ node: 'm2', incarnation: 1 }]]]),
     inMaintenance: [] as string[],
+    running: [] as string[],
   };
   const reload = vi.fn(async () => true);
   const unit = (agent: string) => ({ name: unitOf(agent), ExecStart: 'works' }) as UnitProperties;
@@ -28,7 +29,7 @@ function host(statements: string, onError = (error: unknown): void => expect.unr
     seen: { self: 'm1', configuration: () => ({ configuration: state.configuration }) as never },
     node: () => state,
     isInMaintenance: (_, node) => state.inMaintenance.includes(node),
-    units: { unitsOf: (agent) => [unit(agent)], read: async () => true },
+    units: { unitsOf: (agent) => [unit(agent)], read: async () => true, runningAmong: () => state.running },
     permits,
     guards,
     reload,
@@ -81,6 +82,18 @@ test('maintenance permits a start, unless the cluster still manages the instance
   expect(await permitted()).toEqual(['maintenance']);
   state.inMaintenance = [];
   expect(await permitted()).toEqual([]);
+});
+
+test.each([
+  [[], []],
+  [['systemd:web'], ['maintenance']],
+])('a daemon that leaves in maintenance while %j runs keeps the permits %j', async (running, kept) => {
+  const { state, keeper, probe, permitted } = host(WEB);
+  probe();
+  Object.assign(state, { inMaintenance: ['m1', 'm2'], running });
+  expect(await permitted()).toEqual(['maintenance']);
+  keeper.stop();
+  expect(await permitted()).toEqual(kept);
 });
 
 test("the guards of the host's other daemon are left alone", async () => {
