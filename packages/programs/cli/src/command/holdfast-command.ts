@@ -173,7 +173,7 @@ export abstract class HoldfastCommand extends Command {
     return result;
   }
 
-  /** Prints the remarks on the stops since the command began, each once. A stop that had to kill still succeeds. */
+  /** Prints the remarks on the stops since the command began, each once. A kill or a fencing fails no command. */
   protected async warnOfKills(client: ControlClient): Promise<void> {
     for (const remark of await stopRemarksSince(client, this.#beganAtMs)) {
       if (!this.#remarks.has(remark)) this.logToStderr(`warning: ${remark}`);
