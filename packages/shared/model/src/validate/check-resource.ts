@@ -79,6 +79,12 @@ function checkAgentName(primitive: Primitive | Template, report: Report): void {
     report('warning', id, `${id}: agents of class ${agentClass} cannot be run by this cluster`);
   if (provider === 'pacemaker' && type === 'controld')
     report('warning', id, `${id}: ocf:pacemaker:controld requires Corosync; use ocf:holdfast:dlm instead`);
+  if (agentClass === 'systemd' && /^[^@]*@(?:\.(?:service|socket|timer|path|target))?$/.test(type))
+    report(
+      'error',
+      id,
+      `${id}: ${type} is a template; name an instance, as in ${type.replace('@', '@NAME')}`,
+    );
   if (agentClass === 'ocf' && !provider) report('error', id, `${id}: an OCF agent requires a provider`);
   if (agentClass !== 'ocf' && provider) report('error', id, `${id}: only OCF agents have a provider`);
 }

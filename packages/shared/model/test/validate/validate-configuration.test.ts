@@ -117,3 +117,10 @@ test('a location constraint that names a node in another case causes no warning'
   const problems = warnings.map(({ problem }) => problem);
   expect(problems.filter((each) => each.includes('unknown node'))).toEqual(['k: unknown node m3']);
 });
+
+test('a template of systemd needs an instance', () => {
+  const unit = (type: string) => errors(`<primitive id="a" class="systemd" type="${type}"/>`);
+  expect(unit('web@')).toEqual(['a: web@ is a template; name an instance, as in web@NAME']);
+  expect(unit('web@.socket')).toHaveLength(1);
+  expect([...unit('web@main'), ...unit('postfix@-')]).toEqual([]);
+});
