@@ -159,7 +159,8 @@ export const CATALOGUE = {
     what: 'cannot take control of {unit} for {id} while {node} is offline',
     why: '{node} has no guard for the unit, so its next boot could start a second instance; nothing was applied',
     action:
-      'start the daemon on {node}, or remove it (holdfast cluster remove {node}); if the unit cannot start there, add ' +
+      'start the daemon on {node}, or remove it (holdfast cluster remove {node}) and disable the unit there before it ' +
+      'boots; if the unit cannot start there, add ' +
       '"location {id}-not-on-{node} {id} resource-discovery=never -inf: {node}" to the same change',
     exitCode: EXIT.unsafe,
   },

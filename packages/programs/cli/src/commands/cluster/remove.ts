@@ -38,6 +38,7 @@ export class ClusterRemove extends HoldfastCommand {
       if (answer.state === 'removed') {
         this.printLines(
           `${args.node} was removed from the cluster`,
+          "disable the cluster's services on that host, or its next boot may start them a second time",
           'on that host, run apt purge holdfast, or empty /var/lib/holdfast and join it again',
         );
         // Only a node whose daemon was not running is removed at the first request.
