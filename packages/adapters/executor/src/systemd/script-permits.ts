@@ -6,32 +6,56 @@
 import { OCF, unitOfScript } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { Invocation, InvocationHost, ProcedureContext } from '../agents/invocation.ts';
+import type { SpawnReport } from '../spawner/spawn-protocol.ts';
+import { UNIT_DIRECTORY } from './drop-in.ts';
 import { MAX_OUTPUT_BYTES } from './known-units.ts';
+import { delayOf, isUnfinished, restoreRefusals, urgeStop } from './stop-jobs.ts';
+import { prolongStop } from './stop-limit.ts';
 import { Interruption, SYSTEMCTL_ENVIRONMENT, SystemctlSession } from './systemctl-session.ts';
 import { guardedNames } from './unit-guard.ts';
 import { isSingleUnit } from './unit-name.ts';
+import type { UnitOperation } from './unit-operation.ts';
 import { UnitPermits } from './unit-permits.ts';
+import { type UnitTree, unitsOf } from './unit-verdict.ts';
+
+type ScriptStop = Pick<UnitOperation, 'run' | 'name' | 'unitDirectory' | 'session' | 'context'>;
 
 /** The part of its timeout for which an operation waits for systemd. The script needs the rest. */
 const SHARE_OF_SYSTEMD = 0.25;
 
 /** Makes the start, stop or probe of an init script grant or revoke the permit of its unit. */
 export function withScriptPermits(run: AgentRun, host: InvocationHost, script: Invocation): Invocation {
-  const { systemctl, unitDirectory } = host;
+  const { systemctl, unitDirectory = UNIT_DIRECTORY } = host;
   const { operation, intervalMs } = run;
   const name = unitOfScript(run.type);
   const isProbe = operation === 'monitor' && intervalMs === 0;
-  const isConcerned = isProbe || operation === 'start' || operation === 'stop';
-  if (systemctl === undefined || !isConcerned || !isSingleUnit(name)) return script;
+  if (!isProbe && operation !== 'start' && operation !== 'stop') return script;
+  const runScript = async (context: ProcedureContext) => {
+    prolongStop({ run, context });
+    return explained(run, context, await context.execute(script.args, { isRepeatable: isProbe }));
+  };
+  if (systemctl === undefined || !isSingleUnit(name))
+    return operation === 'stop' ? { ...script, procedure: runScript } : script;
   const permits = new UnitPermits(unitDirectory);
   const procedure: Invocation['procedure'] = async (context) => {
-    const guarded = await readGuardedNames(context, systemctl, name);
+    prolongStop({ run, context });
+    // The name of a script may be an alias of its unit, and the unit may be a wrapper.
+    const reservedMs = Math.floor(context.timeoutMs() * (1 - SHARE_OF_SYSTEMD));
+    const tree = await sessionOf(context, systemctl, reservedMs).read(name).catch(asInterruption);
     // The script would report success for a start that a guard has skipped. A stop goes on, or it would cost the node.
-    if (guarded instanceof Interruption && operation === 'start')
-      return { ...guarded.report, exitReason: `systemd does not answer, so ${name} cannot get its permit` };
-    const names = guarded instanceof Interruption ? [name] : [name, ...guarded];
-    if (!isProbe) permits.set(names, 'cluster', operation === 'start');
-    const report = await context.execute(script.args, { isRepeatable: isProbe });
+    if (tree instanceof Interruption && operation === 'start')
+      return { ...tree.report, exitReason: `systemd does not answer, so ${name} cannot get its permit` };
+    const names = tree instanceof Interruption ? [name] : [name, ...guardedNames(tree.unit, tree.parts)];
+    if (operation === 'start') permits.set(names, 'cluster', true);
+    if (operation === 'stop') {
+      permits.withdraw(names);
+      if (tree instanceof Interruption) return runScript(context);
+      const session = sessionOf(context, systemctl);
+      return stopUnitFirst({ run, name, unitDirectory, session, context }, tree, runScript).catch((error) =>
+        explained(run, context, asInterruption(error).report, session.obstacle),
+      );
+    }
+    const report = await runScript(context);
     if (isProbe && report.code !== undefined)
       permits.set(names, 'cluster', script.exitCode(report.code, report) === OCF.ok);
     return report;
@@ -39,21 +63,51 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
   return { ...script, procedure };
 }
 
-/** The name of a script may be an alias of its unit, and the unit may be a wrapper. */
-async function readGuardedNames(
+/**
+ * Has systemd stop a service that it runs, as the script would. Only thus can the cluster see that a long stop is still
+ * under way. The script follows, because it may know of processes that systemd does not.
+ */
+async function stopUnitFirst(
+  stop: ScriptStop,
+  tree: UnitTree,
+  runScript: (context: ProcedureContext) => Promise<SpawnReport>,
+): Promise<SpawnReport> {
+  const { name, session, unitDirectory, context } = stop;
+  for (let units = unitsOf(tree); ; units = unitsOf(await session.read(name))) {
+    const first = units.find(isUnfinished);
+    if (first === undefined) {
+      session.obstacle = undefined;
+      const report = await runScript(context);
+      if (restoreRefusals(unitDirectory, units)) await session.request(['daemon-reload']);
+      return report;
+    }
+    prolongStop(stop);
+    await urgeStop(stop, units);
+    await session.pause(await delayOf(stop, first));
+  }
+}
+
+/** Names the timeout that has applied. The runner knows only the one that was requested. */
+function explained(
+  run: AgentRun,
   context: ProcedureContext,
-  file: string,
-  name: string,
-): Promise<string[] | Interruption> {
-  const reservedMs = Math.floor(context.timeoutMs() * (1 - SHARE_OF_SYSTEMD));
+  report: SpawnReport,
+  obstacle?: string,
+): SpawnReport {
+  if (!report.timedOut || (obstacle === undefined && context.timeoutMs() === run.timeoutMs)) return report;
+  const limit = `${run.operation} did not finish within ${context.timeoutMs()} ms`;
+  return { ...report, exitReason: obstacle === undefined ? limit : `${limit}: ${obstacle}` };
+}
+
+/** @param reservedMs the end of the operation's timeout, which the session may not use */
+function sessionOf(context: ProcedureContext, file: string, reservedMs = 0): SystemctlSession {
   const remainingMs = () => Math.max(0, context.remainingMs() - reservedMs);
   const program = { file, env: SYSTEMCTL_ENVIRONMENT, maxOutputBytes: MAX_OUTPUT_BYTES };
   const execute = (args: readonly string[]) => context.check({ ...program, args, timeoutMs: remainingMs() });
-  try {
-    const { unit, parts } = await new SystemctlSession({ execute, remainingMs }).read(name);
-    return guardedNames(unit, parts);
-  } catch (error) {
-    if (error instanceof Interruption) return error;
-    throw error;
-  }
+  return new SystemctlSession({ execute, remainingMs });
+}
+
+function asInterruption(error: unknown): Interruption {
+  if (error instanceof Interruption) return error;
+  throw error;
 }

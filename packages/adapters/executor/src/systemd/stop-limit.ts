@@ -5,26 +5,29 @@ import { stopTimeoutMsOf, type UnitProperties } from './unit-properties.ts';
 const DROP_IN = '50-holdfast-stop.conf';
 /** The part of a stop's timeout that is kept for SIGKILL and for the unit's `ExecStopPost=`. */
 export const KILL_RESERVE_MS = 10_000;
-/** The default timeout of other operations. */
-const LEAST_TIMEOUT_MS = 20_000;
-/** systemd's `DefaultTimeoutStopSec=`, which is assumed until it has answered. */
-const USUAL_LIMIT_MS = 90_000;
+/** How long a stop without a configured timeout waits for anything but systemd's work. It is systemd's usual limit. */
+export const PATIENCE_MS = 90_000;
+
+type Timed = Pick<UnitOperation, 'run' | 'context'>;
 
 /**
  * Whether the configuration has no timeout for a stop, so that the units decide. The run's timeout differs from the limit
  * if an operator has given one, or if the instance was started with a longer one (rule 20).
  */
-export function hasUnitsTimeout({ run }: UnitOperation): boolean {
+export function hasUnitsTimeout({ run }: Timed): boolean {
   return run.timeoutMs === Number(run.attributes.CRM_meta_timeout_limit);
 }
 
 /**
- * Returns the time after which systemd must have ended these units. It applies a unit's limit once to `ExecStop=` and
- * once more after SIGTERM, and units may be ordered after each other.
+ * Lets a stop without a configured timeout go on for `PATIENCE_MS` from now. It is called whenever systemd is seen at
+ * work, because systemd enforces the limits of each unit, and no property tells their sum.
  */
-export function timeoutMsFor(units: readonly UnitProperties[] | undefined): number {
-  const limitMs = units?.reduce((sum, each) => sum + stopTimeoutMsOf(each), 0) ?? USUAL_LIMIT_MS;
-  return Math.max(LEAST_TIMEOUT_MS, Math.ceil(2 * limitMs) + KILL_RESERVE_MS);
+export function prolongStop(operation: Timed): void {
+  if (hasUnitsTimeout(operation)) operation.context.limitTo(elapsedMsOf(operation) + PATIENCE_MS);
+}
+
+export function elapsedMsOf({ context }: Timed): number {
+  return context.timeoutMs() - context.remainingMs();
 }
 
 /**

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProcedureContext } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { hasLoadedDropIn } from './drop-in.ts';
-import { readProperties, type UnitProperties } from './unit-properties.ts';
+import { isDown, readProperties, type UnitProperties } from './unit-properties.ts';
 import type { UnitTree } from './unit-verdict.ts';
 import { isTimer, isWrapper, partNames } from './wrapper-unit.ts';
 
@@ -59,10 +59,14 @@ export class SystemctlSession {
 
   /** Returns the present state of a unit and its parts, including those of a part that is a wrapper. */
   async read(name: string, { hasCommands = false } = {}): Promise<UnitTree> {
-    const [unit] = (await this.#show([name], hasCommands)) as [UnitProperties];
+    const [unit] = (await this.show([name], hasCommands)) as [UnitProperties];
     const parts: UnitProperties[] = [];
-    for (let unread = partNames(unit); unread.length > 0; ) {
-      const shown = await this.#show(unread, hasCommands);
+    const hasConnections = unit.Accept === 'yes' && isDown(unit);
+    for (
+      let unread = hasConnections ? await this.#connectionsOf(unit) : partNames(unit);
+      unread.length > 0;
+    ) {
+      const shown = await this.show(unread, hasCommands);
       // What a timer starts may be a resource of its own.
       if (isTimer(unit)) return { unit, parts: shown.filter((each) => !hasLoadedDropIn(each)) };
       parts.push(...shown);
@@ -78,7 +82,9 @@ export class SystemctlSession {
     this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
   }
 
-  async #show(names: readonly string[], hasCommands: boolean): Promise<UnitProperties[]> {
+  /** Returns the present state of units, without their parts. */
+  async show(names: readonly string[], hasCommands = false): Promise<UnitProperties[]> {
+    if (names.length === 0) return [];
     let stderr = '';
     const query = async (args: readonly string[]) => {
       const report = await this.#execute(args);
@@ -90,6 +96,16 @@ export class SystemctlSession {
       const units = await readProperties(query, names, ({ Type }) => hasCommands || Type === 'oneshot');
       if (units) return units;
       await this.#pauseAfterSilence(stderr);
+    }
+  }
+
+  /** Returns the services that a socket has started for single connections. `Triggers` forgets them at a reload. */
+  async #connectionsOf({ name }: UnitProperties): Promise<string[]> {
+    const pattern = name.replace(/(?:@.*)?\.socket$/, '@*.service');
+    for (;;) {
+      const report = await this.#execute(['list-units', '--plain', '--no-legend', '--full', '--', pattern]);
+      if (report.code === 0) return report.stdout.match(/^\S+/gm) ?? [];
+      await this.#pauseAfterSilence(report.stderr);
     }
   }
 

@@ -12,6 +12,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { TIMER_RECORDS_LEVEL, timerRecordName } from '@holdfast/model';
 import { hasDropIn, removeDropIn, writeUnitFile } from './drop-in.ts';
+import { elapsedMsOf } from './stop-limit.ts';
 import { TimerRecord } from './timer-record.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import { isDown, type UnitProperties } from './unit-properties.ts';
@@ -63,8 +64,8 @@ export async function catchUpRecord(operation: UnitOperation): Promise<void> {
 
 /** Cancels a run that has waited too long for its record, since a stop without a leader must not wait for one. */
 export async function cancelUnrecordedRun(operation: UnitOperation): Promise<void> {
-  const { name, session, context } = operation;
-  if (!hasRecorder(operation) || context.timeoutMs() - context.remainingMs() < RECORDING_MS) return;
+  const { name, session } = operation;
+  if (!hasRecorder(operation) || elapsedMsOf(operation) < RECORDING_MS) return;
   if (!isDown((await session.read(recorderOf(name))).unit)) await session.request(['stop'], recorderOf(name));
 }
 

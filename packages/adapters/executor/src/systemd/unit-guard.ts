@@ -7,7 +7,7 @@ import { mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises
 import { join } from 'node:path';
 import type { UnitPermits } from './unit-permits.ts';
 import type { UnitProperties } from './unit-properties.ts';
-import { isWrapper, workingParts } from './wrapper-unit.ts';
+import { isTimer, workingParts } from './wrapper-unit.ts';
 
 /** Sorts after the operator's `override.conf`, in which an empty condition would reset the guard's. */
 export const GUARD_FILE = 'zz-holdfast-guard.conf';
@@ -69,10 +69,10 @@ function emptyIfAbsent(error: NodeJS.ErrnoException): string {
 }
 
 /**
- * Returns the names of the units that are guarded for a resource: its own, and the parts of a wrapper. The job of a
+ * Returns the names of the units that are guarded for a resource: its own, and those that do its work. The job of a
  * timer is left out, because a person who starts a backup by hand would take its silent omission for a success.
  */
 export function guardedNames(unit: UnitProperties, parts: readonly UnitProperties[]): string[] {
   const known = new Map(parts.map((each) => [each.name, each]));
-  return [unit, ...(isWrapper(unit) ? workingParts(unit, known) : [])].map(({ name }) => name);
+  return [unit, ...(isTimer(unit) ? [] : workingParts(unit, known))].map(({ name }) => name);
 }

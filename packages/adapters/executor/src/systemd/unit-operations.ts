@@ -1,8 +1,16 @@
 import { OCF } from '@holdfast/model';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
-import { hasDropIn, hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
+import { hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
-import { hasUnitsTimeout, KILL_RESERVE_MS, StopLimit, timeoutMsFor } from './stop-limit.ts';
+import { delayOf, isUnfinished, restoreRefusals, STOP, urgeStop } from './stop-jobs.ts';
+import {
+  elapsedMsOf,
+  hasUnitsTimeout,
+  KILL_RESERVE_MS,
+  PATIENCE_MS,
+  prolongStop,
+  StopLimit,
+} from './stop-limit.ts';
 import { Interruption } from './systemctl-session.ts';
 import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
@@ -12,6 +20,7 @@ import {
   hasJob,
   isDown,
   isEnding,
+  startedNames,
   stopTimeoutMsOf,
   type UnitProperties,
   unitsIn,
@@ -23,10 +32,12 @@ import {
   servingUnits,
   type UnitTree,
   type UnitVerdict,
+  unitsOf,
   verdictOf,
   watchedProcessOf,
 } from './unit-verdict.ts';
-import { isTimer, isWrapper } from './wrapper-unit.ts';
+import { solelyWantedNames } from './wanted-units.ts';
+import { isActivator, isTimer } from './wrapper-unit.ts';
 
 /** The result of an operation, with what is needed to explain a failure. */
 export interface UnitOutcome extends Partial<UnitVerdict> {
@@ -52,8 +63,6 @@ export const UNIT_OPERATIONS: Readonly<Record<string, (operation: UnitOperation)
 
 /** Exit code of systemctl for an unknown unit, as defined by the LSB. */
 const NO_SUCH_UNIT = 5;
-const DAEMON_UNIT = 'holdfastd.service';
-const STOP = ['stop', '--no-block'];
 /** How long a monitor waits for the final result of a service that has exited. The status is clean meanwhile. */
 const ENDING_MS = 500;
 /** With less time left, a monitor reports a failed check instead of repeating it and timing out. */
@@ -71,14 +80,15 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
     await session.pause(`a package manager has not finished installing ${name}`, INSTALLATION_POLL_MS);
   const isControlled = writeDropIn(unitDirectory, name);
   let tree = await session.read(name);
-  const guarded = guardedNames(tree.unit, tree.parts);
-  // A socket whose service is skipped fails at the first connection, which may come before the start of the service.
-  setPermits(operation, tree, true, activatedNames(tree.unit));
+  const own = ownNames(tree);
+  // An alias gets a permit too, because a guard may have been written for it before the unit existed.
+  operation.permits.set([name, ...own], 'cluster', true);
+  operation.permits.set(dependentNames(tree), `for-${tree.unit.name}`, true);
   if (isControlled) {
-    const [, ...written] = guarded;
+    const [, ...written] = own;
     for (const part of written) writeDropIn(unitDirectory, part);
     if (written.length > 0) tree = await session.read(name);
-    const controlled = unitsOf(tree).filter((each) => guarded.includes(each.name));
+    const controlled = unitsOf(tree).filter((each) => own.includes(each.name));
     if (!controlled.every(hasLoadedDropIn)) await session.request(['daemon-reload']);
     if (isTimer(tree.unit)) await prepareTimer(operation, tree);
   }
@@ -86,9 +96,35 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
   return outcome.rcCode === OCF.ok ? awaitAnswer(operation, outcome) : outcome;
 }
 
-/** Returns the units that a socket, path or automount unit starts on demand. */
-function activatedNames(unit: UnitProperties): string[] {
-  return isTimer(unit) ? [] : unitsIn(unit.Triggers);
+/** Returns the guarded units that start and fail with a resource. */
+function ownNames({ unit, parts }: UnitTree): string[] {
+  return guardedNames(unit, isActivator(unit) ? [] : parts);
+}
+
+/**
+ * Returns the other units that need a permit for a resource, and which may be resources themselves. A socket
+ * fails at the first connection if its service is skipped, and cannot be started once the service runs without it.
+ */
+function dependentNames({ unit, parts }: UnitTree): string[] {
+  if (isActivator(unit)) return guardedNames(unit, parts).slice(1);
+  return unitsIn(unit.TriggeredBy).filter(
+    (each) => each.endsWith('.socket') && startedNames(unit).includes(each),
+  );
+}
+
+/** Makes the permits follow what a monitor has found. */
+function adjustPermits({ run, name, permits }: UnitOperation, tree: UnitTree, isRunning: boolean): void {
+  // A recurring monitor must not undo the stop of a service that is a resource itself.
+  const others = dependentNames(tree).filter((each) => run.intervalMs === 0 || !permits.isKnown(each));
+  permits.set(others, `for-${tree.unit.name}`, isRunning);
+  permits.set([name, ...ownNames(tree)], 'cluster', isRunning);
+}
+
+/** Leaves out a unit that is started on demand if another resource runs it here. */
+function withoutOthers({ permits }: UnitOperation, tree: UnitTree): UnitTree {
+  const { unit, parts } = tree;
+  if (!isActivator(unit)) return tree;
+  return { unit, parts: parts.filter(({ name }) => !permits.isHeld(name, `for-${unit.name}`)) };
 }
 
 async function prepareTimer(operation: UnitOperation, tree: UnitTree): Promise<void> {
@@ -133,7 +169,7 @@ function outcomeOfStart(tree: UnitTree): UnitOutcome {
 
 /** A failed stop costs the node, so one that could not read a control group or a file is repeated until its timeout. */
 async function insistOnStop(operation: UnitOperation): Promise<UnitOutcome> {
-  if (hasUnitsTimeout(operation)) operation.context.limitTo(timeoutMsFor(undefined));
+  prolongStop(operation);
   for (;;) {
     try {
       return await stop(operation);
@@ -145,72 +181,56 @@ async function insistOnStop(operation: UnitOperation): Promise<UnitOutcome> {
 }
 
 async function stop(operation: UnitOperation): Promise<UnitOutcome> {
-  const { run, name, session, context } = operation;
+  const { run, name, session, permits } = operation;
   const report = await session.request(STOP, name);
+  let tree = await session.read(name);
   // systemd knows every running unit, even without its file. But a `service` that it does not know may have been
   // started by an init script that has been removed since.
-  if (isRefusal(report) && (report.code !== NO_SUCH_UNIT || run.class === 'service'))
-    return outcomeOf(report);
+  const isFinal =
+    report.code === NO_SUCH_UNIT ? run.class === 'service' : tree.unit.RefuseManualStop !== 'yes';
+  if (isRefusal(report) && isFinal) return outcomeOf(report);
+  permits.withdraw([name, ...ownNames(tree)]);
+  permits.set(dependentNames(tree), `for-${tree.unit.name}`, false);
+  const wanted = await solelyWantedNames(operation, tree);
   let hasSignalled = false;
   const limit = new StopLimit(operation);
   const interrupted = new Set<string>();
-  let tree = await session.read(name);
-  if (hasUnitsTimeout(operation))
-    context.limitTo(timeoutMsFor(isWrapper(tree.unit) ? tree.parts : unitsOf(tree)));
-  // A service that the cluster has started keeps its permit when its socket stops.
-  const activated = activatedNames(tree.unit).filter((each) => !hasDropIn(operation.unitDirectory, each));
-  setPermits(operation, tree, false, activated);
   for (; ; tree = await session.read(name)) {
-    await limit.watch(unitsOf(tree));
-    const remaining = unitsOf(tree).filter((each) => !isStopped(each));
+    const units = [...unitsOf(withoutOthers(operation, tree)), ...(await session.show(wanted))];
+    await limit.watch(units);
+    const remaining = units.filter((each) => !isStopped(each));
     const [first] = remaining;
     if (first === undefined) {
       const hasTimerFiles = isTimer(tree.unit) && (await handOverRuns(operation, tree));
-      await release(operation, tree, limit.release(unitsOf(tree)) || hasTimerFiles);
+      await release(operation, units, limit.release(units) || hasTimerFiles);
       return { rcCode: OCF.ok, remark: [...interrupted, ...limit.remarks].join('; ') };
     }
-    // A run of a timer's job may finish by itself, unless too little time would be left to end it.
+    if (remaining.some(isUnfinished)) prolongStop(operation);
     if (isTimer(tree.unit) && isStopped(tree.unit)) {
       if (isDown(first)) await cancelUnrecordedRun(operation);
-      if (!isPastHalfTime(operation) || context.remainingMs() > stopTimeoutMsOf(first) + KILL_RESERVE_MS) {
+      if (mayRunOn(operation, first)) {
         await session.pause(`${first.name} is still running`);
         continue;
       }
       interrupted.add(`the run of ${first.name} was interrupted, because it had not finished in time`);
     }
-    // The job is waiting, or another job has replaced it.
-    const unmoved = remaining.filter((each) =>
-      isDown(each) ? hasJob(each) : each.ActiveState !== 'deactivating',
-    );
-    if (unmoved.length > 0) await repeatStop(operation, unmoved);
+    await urgeStop(operation, remaining);
     // With `KillMode=process`, nothing else tells the other processes to exit, and a failed stop would cost the node.
     if (!hasSignalled && hasWaitedForLeftovers(operation) && remaining.every(isDown)) {
       hasSignalled = true;
       await session.request(['kill'], ...namesOf(remaining));
     }
-    await session.pause(leftoversOf(first) ?? `${first.name} is still ${first.ActiveState}`);
+    await session.pause(leftoversOf(first) ?? (await delayOf(operation, first)));
   }
 }
 
-/** An alias that the resource uses gets a permit too, because a guard may have been written before the unit existed. */
-function setPermits(
-  { name, permits }: UnitOperation,
-  { unit, parts }: UnitTree,
-  isGranted: boolean,
-  others: readonly string[] = [],
-): void {
-  permits.set([name, ...guardedNames(unit, parts), ...others], 'cluster', isGranted);
-}
-
-/**
- * In a shutdown, a unit that is ordered before holdfastd waits for the daemon, which is itself waiting for this stop.
- * The drop-in orders a unit so, and sockets and mounts are in any case. The stop must then ignore the order.
- */
-async function repeatStop({ session }: UnitOperation, units: readonly UnitProperties[]): Promise<void> {
-  const { unit: daemon } = await session.read(DAEMON_UNIT);
-  await session.request(
-    hasJob(daemon) ? [...STOP, '--job-mode=ignore-dependencies'] : STOP,
-    ...namesOf(units),
+/** A run of a timer's job may finish by itself, unless too little time would be left to end it. */
+function mayRunOn(operation: UnitOperation, job: UnitProperties): boolean {
+  // Processes that a finished run has left do not prolong the stop, and must get their signal before it ends.
+  if (hasUnitsTimeout(operation))
+    return elapsedMsOf(operation) < (isUnfinished(job) ? PATIENCE_MS : LEFTOVERS_MS);
+  return (
+    !isPastHalfTime(operation) || operation.context.remainingMs() > stopTimeoutMsOf(job) + KILL_RESERVE_MS
   );
 }
 
@@ -221,14 +241,17 @@ async function repeatStop({ session }: UnitOperation, units: readonly UnitProper
  */
 async function release(
   { name, unitDirectory, session }: UnitOperation,
-  tree: UnitTree,
+  units: readonly UnitProperties[],
   isOutdated: boolean,
 ): Promise<void> {
-  const units = unitsOf(tree);
   for (const each of new Set([name, ...namesOf(units)])) removeDropIn(unitDirectory, each);
   const failed = units.filter(({ ActiveState }) => ActiveState === 'failed');
   if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
-  if (isOutdated || (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn)))
+  if (
+    restoreRefusals(unitDirectory, units) ||
+    isOutdated ||
+    (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn))
+  )
     await session.request(['daemon-reload']);
 }
 
@@ -250,10 +273,10 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
       continue;
     }
     if (run.intervalMs === 0 && isTimer(tree.unit)) await catchUpRecord(operation);
-    const verdict = run.intervalMs === 0 ? probeVerdictOf(tree) : verdictOf(tree);
+    const verdict = (run.intervalMs === 0 ? probeVerdictOf : verdictOf)(withoutOthers(operation, tree));
     // A unit that was found running may be restarted, as by a package's script. No stop follows a probe that finds none.
     const isRunning = verdict.rcCode === OCF.ok || verdict.rcCode === OCF.degraded;
-    if (isRunning || run.intervalMs === 0) setPermits(operation, tree, isRunning);
+    if (isRunning || run.intervalMs === 0) adjustPermits(operation, tree, isRunning);
     if (run.intervalMs === 0 || run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };
     isUpgraded ||= isStoppedByRequest(tree) && isPackageManagerRunning();
     // The daemon has the service started elsewhere meanwhile. Its stop here cancels this monitor.
@@ -284,10 +307,6 @@ function activeForMs({ ActiveEnterTimestampMonotonic }: UnitProperties): number 
   return Number(process.hrtime.bigint() / 1_000_000n) - Number(ActiveEnterTimestampMonotonic) / 1000;
 }
 
-function unitsOf({ unit, parts }: UnitTree): UnitProperties[] {
-  return [unit, ...parts];
-}
-
 function namesOf(units: readonly UnitProperties[]): string[] {
   return units.map(({ name }) => name);
 }
@@ -302,10 +321,7 @@ function isPastHalfTime({ context }: UnitOperation): boolean {
 
 /** The limit of a unit does not apply to processes that systemd leaves running, so it must not delay their signal. */
 function hasWaitedForLeftovers(operation: UnitOperation): boolean {
-  const { context } = operation;
-  return hasUnitsTimeout(operation)
-    ? context.timeoutMs() - context.remainingMs() >= LEFTOVERS_MS
-    : isPastHalfTime(operation);
+  return hasUnitsTimeout(operation) ? elapsedMsOf(operation) >= LEFTOVERS_MS : isPastHalfTime(operation);
 }
 
 /** Whether systemd has not accepted a request. The exit codes for that have the same meaning in OCF. */

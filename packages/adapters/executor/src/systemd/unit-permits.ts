@@ -4,12 +4,16 @@
  *
  * The directory is in memory. It is written synchronously, because the thread pool may be waiting for a stalled disk.
  */
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UNIT_DIRECTORY } from './drop-in.ts';
 
-/** `cluster`: the cluster runs the resource on this host. `maintenance`: it leaves the resource to the operator. */
-export type Permit = 'cluster' | 'maintenance';
+/**
+ * - `cluster`: the cluster runs the resource on this host.
+ * - `for-UNIT`: it runs that other unit here, which starts this one.
+ * - `maintenance`: it leaves the resource to the operator.
+ */
+export type Permit = 'cluster' | `for-${string}` | 'maintenance';
 
 /** The permits of the units of this host. */
 export class UnitPermits {
@@ -42,5 +46,22 @@ export class UnitPermits {
         // The other units may still get theirs.
       }
     }
+  }
+
+  /** Whether the cluster runs a unit here, for another reason than that of the permit `except`. */
+  isHeld(unit: string, except?: Permit): boolean {
+    return this.#ofCluster(unit).some((each) => each !== except);
+  }
+
+  /** Revokes all permits but that of maintenance, so that no other resource starts a stopped unit again. */
+  withdraw(units: readonly string[]): void {
+    for (const unit of units)
+      for (const permit of new Set<Permit>(['cluster', ...this.#ofCluster(unit)]))
+        this.set([unit], permit, false);
+  }
+
+  #ofCluster(unit: string): Permit[] {
+    if (!this.isKnown(unit)) return [];
+    return (readdirSync(this.directoryOf(unit)) as Permit[]).filter((each) => each !== 'maintenance');
   }
 }

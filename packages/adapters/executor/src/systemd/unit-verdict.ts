@@ -2,7 +2,14 @@ import { OCF } from '@holdfast/model';
 import { mainProcessOf, processesOf } from './control-group.ts';
 import { hasLoadedDropIn } from './drop-in.ts';
 import { hasJob, isDown, isEnding, type UnitProperties } from './unit-properties.ts';
-import { instancePattern, isTimer, isWrapper, partNames, startedPartNames } from './wrapper-unit.ts';
+import {
+  instancePattern,
+  isActivator,
+  isTimer,
+  isWrapper,
+  partNames,
+  startedPartNames,
+} from './wrapper-unit.ts';
 
 /** A resource's unit with its parts. */
 export interface UnitTree {
@@ -23,6 +30,10 @@ export interface UnitVerdict {
 const RUNNING_STATES = ['active', 'reloading', 'refreshing', 'activating', 'deactivating'];
 const MAX_LISTED_PROCESSES = 5;
 
+export function unitsOf({ unit, parts }: UnitTree): UnitProperties[] {
+  return [unit, ...parts];
+}
+
 /** Returns the units that provide the service: the unit itself, or the innermost parts of a wrapper. */
 export function servingUnits({ unit, parts }: UnitTree): readonly UnitProperties[] {
   if (!isWrapper(unit)) return [unit];
@@ -40,6 +51,7 @@ export function servingUnits({ unit, parts }: UnitTree): readonly UnitProperties
 /** Judges a resource: it runs if all of its serving units run, and has stopped if all have stopped. */
 export function verdictOf(tree: UnitTree): UnitVerdict {
   if (isTimer(tree.unit)) return verdictOfTimer(tree);
+  if (isActivator(tree.unit)) return verdictOfActivator(tree);
   const verdicts = servingUnits(tree).map(verdictOfUnit);
   const [first] = verdicts;
   if (first === undefined) {
@@ -59,9 +71,8 @@ export function verdictOf(tree: UnitTree): UnitVerdict {
  */
 export function probeVerdictOf(tree: UnitTree): UnitVerdict {
   const verdict = verdictOf(tree);
-  const isActive =
-    verdict.rcCode === OCF.error &&
-    (isTimer(tree.unit) ? tree.parts : servingUnits(tree)).some((each) => processesOf(each).length > 0);
+  const units = isTimer(tree.unit) || isActivator(tree.unit) ? tree.parts : servingUnits(tree);
+  const isActive = verdict.rcCode === OCF.error && units.some((each) => processesOf(each).length > 0);
   return isActive ? { ...verdict, rcCode: OCF.degraded } : verdict;
 }
 
@@ -106,6 +117,18 @@ function verdictOfTimer({ unit, parts }: UnitTree): UnitVerdict {
   const failed = parts.find(({ ActiveState }) => ActiveState === 'failed');
   if (verdict.rcCode !== OCF.ok || !failed) return verdict;
   return { rcCode: OCF.degraded, subject: failed, problem: 'the last run has failed' };
+}
+
+/** The unit that is started on demand may come and go, but is an instance of the resource for as long as it runs. */
+function verdictOfActivator({ unit, parts }: UnitTree): UnitVerdict {
+  const verdict = verdictOfUnit(unit);
+  const running = verdict.rcCode === OCF.notRunning && parts.find((each) => !isStopped(each));
+  if (!running) return verdict;
+  return {
+    rcCode: OCF.error,
+    subject: unit,
+    problem: `${unit.name} is stopped, but ${running.name} is running`,
+  };
 }
 
 function verdictOfUnit(subject: UnitProperties): UnitVerdict {

@@ -7,10 +7,12 @@ const NO_WORK = /^\{ path=(?:\S*\/)?(?:true|echo) ;/;
 /**
  * Returns the units that belong to a unit without a process of its own. A stop propagates to them, but systemctl does
  * not wait for them, and their failure does not propagate back. See `PartOf=` in systemd.unit(5). The part
- * of a timer is its job.
+ * of a timer is its job, and that of a socket or path is the unit that it activates.
  */
 export function partNames(unit: UnitProperties): string[] {
   if (isTimer(unit)) return unitsIn(unit.Triggers);
+  // The services of single connections come and go, so `SystemctlSession` looks for them when they matter.
+  if (isActivator(unit)) return unit.Accept === 'yes' ? [] : unitsIn(unit.Triggers);
   return unit.Type === 'oneshot' || unit.name.endsWith('.target') ? unitsIn(unit.ConsistsOf).sort() : [];
 }
 
@@ -25,12 +27,16 @@ export function startedPartNames(unit: UnitProperties): string[] {
  * One with a command of its own, such as nfs-server.service, is a service even if a part fails.
  */
 export function isWrapper(unit: UnitProperties): boolean {
-  if (isTimer(unit)) return false;
-  const works = unit.ExecStart.split('\n').some((line) => line !== '' && !NO_WORK.test(line));
-  if (works) return false;
+  if (!doesNoWork(unit)) return false;
   if (startedPartNames(unit).length > 0) return true;
   // While no instance is configured, only the template beside it shows what the unit is for.
   return unit.Type === 'oneshot' && existsSync(unit.FragmentPath.replace(/\.service$/, '@.service'));
+}
+
+/** Whether a unit can do no more than start others. */
+export function doesNoWork({ name, Type, ExecStart }: UnitProperties): boolean {
+  if (Type !== 'oneshot') return name.endsWith('.target');
+  return ExecStart.split('\n').every((line) => line === '' || NO_WORK.test(line));
 }
 
 /** Returns the name of the units that a wrapper stands for, with a placeholder for the instance. */
@@ -42,9 +48,14 @@ export function isTimer({ name }: Pick<UnitProperties, 'name'>): boolean {
   return name.endsWith('.timer');
 }
 
-/** Returns the other units that do a unit's work: the parts that a wrapper starts, or the job of a timer. */
+/** Whether a unit starts another one on demand. */
+export function isActivator({ name }: Pick<UnitProperties, 'name'>): boolean {
+  return /\.(?:socket|path|automount)$/.test(name);
+}
+
+/** Returns the other units that do a unit's work: the parts that a wrapper starts, or what a unit triggers. */
 export function workingPartNames(unit: UnitProperties): string[] {
-  if (isTimer(unit)) return partNames(unit);
+  if (isTimer(unit) || isActivator(unit)) return partNames(unit);
   return isWrapper(unit) ? startedPartNames(unit) : [];
 }
 

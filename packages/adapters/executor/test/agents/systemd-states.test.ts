@@ -168,14 +168,17 @@ test('the name of a unit is not taken for a lost connection', async () => {
   expect([result.rcCode, callsOf('stop')]).toEqual([OCF.ok, 1]);
 });
 
-test('a stop without a configured timeout ends when the limits of its unit have passed', async () => {
-  show('web', 'ActiveState=deactivating,Job=7,TimeoutStopUSec=5s 500ms');
+test('a stop without a configured timeout ends 90 s after systemd was last seen at work', async () => {
+  show('web', 'ActiveState=deactivating,Job=7');
   const unconfigured = { timeoutMs: 1_200_000, attributes: { CRM_meta_timeout_limit: '1200000' } };
-  expect(await host.run('systemd:web', 'stop', unconfigured)).toMatchObject({
-    opStatus: OP_STATUS.timeout,
-    exitReason: 'stop did not finish within 21000 ms: web.service is still deactivating',
-  });
-}, 60_000);
+  const result = host.run('systemd:web', 'stop', unconfigured);
+  await expect.poll(() => callsOf('show'), { timeout: 30_000 }).toBeGreaterThan(8);
+  writeFileSync(at('lost-show'), '100000');
+  const { opStatus, exitReason = '' } = await result;
+  const [, limitMs] = /^stop did not finish within (\d+) ms: systemd does not answer/.exec(exitReason) ?? [];
+  expect(opStatus).toBe(OP_STATUS.timeout);
+  expect(Number(limitMs)).toBeGreaterThan(90_500);
+}, 150_000);
 
 test('a stop waits for a control group that cannot be read', async () => {
   mkdirSync(at('group/cgroup.procs'), { recursive: true });

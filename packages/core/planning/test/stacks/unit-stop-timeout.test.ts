@@ -23,6 +23,8 @@ const standby = (cluster: StackCluster) => cluster.load('node n1 attributes stan
 
 test.each([
   [UNIT, LEFT_TO_UNIT],
+  ['primitive web service:web', LEFT_TO_UNIT],
+  ['primitive web lsb:web', LEFT_TO_UNIT],
   [`${UNIT} op stop timeout=20s`, 20_000],
   [`${UNIT} op stop timeout=20min`, 1_200_000],
   [`${UNIT}\nop_defaults timeout=30s`, 30_000],

@@ -1,14 +1,15 @@
 import { namedAgents } from '../validate/named-agents.ts';
 import type { AttributeBlock } from './attributes.ts';
 import type { Configuration } from './configuration.ts';
+import { GUARDED_CLASSES } from './guarded-units.ts';
 
 /** Lowest feature level at which every node understands `TIMEOUT_LIMIT`. */
 const UNIT_STOP_TIMEOUT_LEVEL = 11;
 
 /**
- * The attribute of a systemd unit's stop that takes the place of its timeout if the configuration has none. Only the
- * node that runs the stop knows the unit, and shortens this time to what the unit needs. The other parts wait for the
- * whole of it. An action has the attribute only if it applies.
+ * The attribute that takes the place of the timeout in the stop of a unit or init script if the configuration has none.
+ * The node that runs the stop ends it earlier unless systemd is still at work. The other parts wait for the whole of
+ * this time. An action has the attribute only if it applies.
  */
 export const TIMEOUT_LIMIT = 'timeout-limit';
 
@@ -27,7 +28,16 @@ const LAST_DEFAULT: AttributeBlock = {
       kind: 'rule',
       id: 'holdfast-unit-stop-rule',
       expressions: [
-        { kind: 'resource', id: 'holdfast-unit-stop-class', class: 'systemd' },
+        {
+          kind: 'rule',
+          id: 'holdfast-unit-stop-classes',
+          booleanOp: 'or',
+          expressions: GUARDED_CLASSES.map((each) => ({
+            kind: 'resource',
+            id: `holdfast-unit-stop-${each}`,
+            class: each,
+          })),
+        },
         { kind: 'operation', id: 'holdfast-unit-stop-operation', name: 'stop' },
       ],
     },
@@ -38,7 +48,9 @@ const LAST_DEFAULT: AttributeBlock = {
 /** Adds `TIMEOUT_LIMIT` to the operation defaults. */
 export function withUnitStopTimeout(configuration: Configuration, featureLevel: number): Configuration {
   // A default with a rule slows the policy engine down, so a cluster without units gets none.
-  const hasUnits = [...namedAgents(configuration).keys()].some((agent) => agent.startsWith('systemd:'));
+  const hasUnits = [...namedAgents(configuration).keys()].some((agent) =>
+    GUARDED_CLASSES.some((each) => agent.startsWith(`${each}:`)),
+  );
   if (!hasUnits || featureLevel < UNIT_STOP_TIMEOUT_LEVEL) return configuration;
   return { ...configuration, operationDefaults: [LAST_DEFAULT, ...configuration.operationDefaults] };
 }
