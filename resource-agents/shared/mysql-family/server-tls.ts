@@ -16,13 +16,18 @@ export function tlsOptions(context: Context, user: Identity): string[] {
   ensureCertificate(datadir, ownAddress(context), user);
   // The server keeps this certificate, whatever becomes of the file.
   writeRunFile(context, SERVED, ownCertificate(datadir) ?? '');
-  const ca =
-    optionValue(context, startedOptions(context), 'ssl_ca') === undefined &&
-    context.flavor.defaultCa?.(context);
+  const defaults = {
+    ssl_ca: context.flavor.defaultCa?.(context),
+    // A replica that has not learned a new certificate yet fails once a second, and its host would be blocked for good.
+    max_connect_errors: 2 ** 32 - 1,
+  };
+  const unset = Object.entries(defaults).filter(
+    ([name, value]) => value && optionValue(context, startedOptions(context), name) === undefined,
+  );
   return [
     `--ssl-cert=${join(datadir, SERVER_PEM)}`,
     `--ssl-key=${join(datadir, SERVER_PEM)}`,
-    ...(ca ? [`--ssl-ca=${ca}`] : []),
+    ...unset.map(([name, value]) => `--${name}=${value}`),
   ];
 }
 

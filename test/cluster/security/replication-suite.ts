@@ -229,7 +229,7 @@ export function testEncryptedReplication(subject: Subject, begin: 'new' | 'upgra
         await load();
         await databases.query(replica, 'stop replica io_thread; start replica io_thread');
         await until('the refusal', 60_000, async () =>
-          /SSL.*(verif|self.signed)/i.test(await databases.query(replica, 'show replica status')),
+          /\t2026\t.*SSL/.test(await databases.query(replica, 'show replica status')),
         );
         await primary.script(`cp -p /srv/kept.pem ${file}`);
         await load();
