@@ -57,7 +57,10 @@ export const SAMPLES: readonly Sample[] = [
       n1: `global_defs {\n  router_id LVS_1\n}\n${HAPROXY_CHECK}${instance('MASTER', 101, TRACKED)}`,
       n2: `${HAPROXY_CHECK}${instance('BACKUP', 100, TRACKED)}`,
     },
-    says: ['command="killall -0 haproxy" interval=2s timeout=2s', 'script check-chk_haproxy weight 2'],
+    says: [
+      'command="killall -0 haproxy" secure=false interval=2s timeout=2s',
+      'script check-chk_haproxy weight 2',
+    ],
     tells: ['kept vrrp_script chk_haproxy', 'dropped router_id LVS_1'],
   },
   {
@@ -68,7 +71,7 @@ ${instance('BACKUP', 150, '\n track_script { check }\n nopreempt')}`,
       n2: instance('BACKUP', 100, '\n nopreempt'),
     },
     says: [
-      'command="/usr/local/bin/check.sh" user=nobody interval=5s timeout=3s rise=2 fall=3',
+      'command="/usr/local/bin/check.sh" user=nobody secure=false interval=5s timeout=3s rise=2 fall=3',
       'rule #uname eq n1 priority=150 track="interface eth0; script check-check"',
       'rule #uname eq n2 priority=100 track="interface eth0"',
       'check-check-clone rule -inf: #uname ne n1\n',
@@ -134,7 +137,7 @@ vrrp_instance outside {
     },
     says: [
       'name=VG1 addresses="10.0.0.1/24 dev eth1; 203.0.113.1/29 dev eth0 label eth0:1" routes=',
-      'notify_master="/etc/fw/master.sh now" notify_backup="/etc/fw/backup.sh"',
+      'notify_master="/etc/fw/master.sh now" secure=false notify_backup="/etc/fw/backup.sh"',
       'routes="0.0.0.0/0 via 203.0.113.6 dev eth0; blackhole 10.9.0.0/16"',
       /alert keepalived-mail mail.*server="mail.example.com:25".*to "ops@example.com"/s,
     ],
