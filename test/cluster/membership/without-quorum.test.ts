@@ -128,7 +128,7 @@ test('a dry run validates against the copy, and predicts nothing', async () => {
 
 test('cibadmin shows the copy, but not to an agent, and never says that something does not exist', async () => {
   const stdout = expect.stringMatching(/have-quorum="0".*<primitive id="web"/s);
-  expect(await tool('cibadmin', '-Q')).toEqual({ code: 0, stdout, stderr: STALE });
+  expect(await tool('cibadmin', '-Q')).toEqual({ code: 0, stdout, stderr: STALE, isPrivate: true });
   expect(await tool('crm_verify', '-L')).toMatchObject({ stderr: STALE });
   expect(await tool('cibadmin', '-Q', '--xpath', '//ticket_state')).toMatchObject({ code: 102 });
   vi.stubEnv('OCF_RESOURCE_INSTANCE', 'pg');

@@ -40,7 +40,7 @@ describe("the commands that agents call match Pacemaker's recorded output", () =
       );
       // Holdfast has its own usage messages, so stderr is not compared for usage errors (exit code 64).
       const errors = (text: string) => (code === 64 ? '' : errorText(text));
-      expect({ command, ...answer, stderr: errors(answer.stderr) }).toEqual({
+      expect({ command, code: answer.code, stdout: answer.stdout, stderr: errors(answer.stderr) }).toEqual({
         command,
         code,
         stdout,

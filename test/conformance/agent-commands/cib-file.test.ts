@@ -32,7 +32,7 @@ test.each([
     // Timestamps are masked because they are in the local time zone.
     const shown = answer.stdout.replace(/\w{3} \w{3} [ \d]{2} [\d:]{8} \d{4}/g, '*');
     const isSilent = (text: string) => text === '';
-    expect({ command, ...answer, stdout: shown, stderr: isSilent(answer.stderr) }).toEqual({
+    expect({ command, code: answer.code, stdout: shown, stderr: isSilent(answer.stderr) }).toEqual({
       command,
       code,
       stdout,

@@ -53,6 +53,7 @@ const VALUES: Readonly<Record<string, string>> = {
   address2: '192.0.2.11',
   booth_address: '192.0.2.20',
   database_address: '192.0.2.11',
+  store_image: 'registry.example.com/store:1',
   timer: 'invoices.timer',
   unit: 'nginx',
   unit1: 'postfix',
