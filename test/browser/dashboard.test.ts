@@ -150,8 +150,11 @@ describe.skipIf(reason !== undefined)(
         .waitFor();
       await section('Operations').getByText('interval=5s timeout=10s').waitFor();
       await section('Parameters')
-        .getByText(/visitors\.ts/)
+        .getByText(/\S \*{6}/)
+        .first()
         .waitFor();
+      // Of a command, the browser gets only the program.
+      expect(await section('Parameters').textContent()).not.toContain('visitors.ts');
       await section('Recent results').getByText(/start/).first().waitFor();
       await section('Constraints')
         .getByRole('button', { name: /runs with, starts after site/ })
