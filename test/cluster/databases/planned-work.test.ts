@@ -1,5 +1,6 @@
 // @module-tag soak
 
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { pause, until } from '../../harness/timing.ts';
@@ -64,6 +65,49 @@ describeCommands({ ...POSTGRES, database }, ({ databases, run, awaitHealthy }) =
     expect(await primary.holdfast('configure show')).not.toMatch(/cli-|standby=/);
     expect(await run(primary, 'db restart')).toMatch(/without a switchover.*carts.*exit 0/s);
     expect(await sql(primary, 'select count(*) from carts', 'shop')).toBe('1000');
+  });
+
+  test("the control API and Pacemaker's tools need the same consent", async () => {
+    const { primary } = await awaitHealthy();
+    const { client, name: node } = primary;
+    const location = {
+      kind: 'location',
+      id: 'away',
+      resource: 'pgs',
+      node,
+      score: '-INFINITY',
+      rules: [],
+      sets: [],
+    };
+    const change = { operations: [{ kind: 'put', entity: { kind: 'constraint', value: location } }] };
+    for (const request of [
+      () => client.change({ change }),
+      () => client.change({ change, dryRun: true }),
+      () => client.change({ change, accept: ['waiting-writes'] }),
+      () => client.attribute({ node, name: 'standby', value: 'on', lifetime: 'reboot' }),
+      () => client.attribute({ node, name: 'standby', value: 'yes', lifetime: 'forever' }),
+      () => client.leave(),
+    ])
+      await expect(request()).rejects.toMatchObject({ code: 'CONSENT_REQUIRED' });
+    await client.change({ change, dryRun: true, accept: ['unlogged-tables'] });
+    for (const command of [
+      'crm_standby -v on',
+      'crm_standby -v on -l reboot',
+      `crm_resource --ban -r pgs -N ${node}`,
+    ]) {
+      const linked = join(primary.options.directory, 'state/commands', command);
+      expect(await primary.script(`${linked} 2>&1; echo exit $?`), command).toMatch(/carts.*exit [1-9]/s);
+      expect(await run(primary, `tool ${command}`), command).toMatch(/carts.*exit [1-9]/s);
+    }
+    expect(await primary.holdfast('configure show')).not.toMatch(/away|cli-|standby=/);
+    expect(await sql(primary, 'select count(*) from carts', 'shop')).toBe('1000');
+  });
+
+  test('of two simultaneous standbys that leave no replica, one is refused', async () => {
+    const { replica, other } = await awaitHealthy();
+    const outputs = await Promise.all([replica, other].map(({ name }) => run(other, `node standby ${name}`)));
+    expect(outputs.filter((each) => /writes.*wait.*exit [1-9]/s.test(each))).toHaveLength(1);
+    await expectDone(other, `node online ${replica.name} ${other.name}`);
   });
 
   test('an unlogged table without rows needs no consent', async () => {

@@ -12,6 +12,7 @@ export { playGraph } from './playback/play-graph.ts';
 export { withPromotionScores } from './preview/assumed-scores.ts';
 export { containersOf } from './preview/bundle-containers.ts';
 export { computePreview } from './preview/compute-preview.ts';
+export { databaseChanges } from './preview/database-changes.ts';
 export { inactiveAfterLoss } from './preview/inactive-after-loss.ts';
 export { nodeLossForecast } from './preview/node-loss-forecast.ts';
 export { eventualAction, pendingAction } from './preview/pending-action.ts';

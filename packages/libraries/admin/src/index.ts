@@ -48,7 +48,7 @@ export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
 export { describeUnitRisks } from './configuration/unit-risks.ts';
-export { costsOfPreview, requireConsent } from './database/change-costs.ts';
+export { acceptance, costsOfPreview, requireConsent } from './database/change-costs.ts';
 export { changeShared, pendingSettings, requireShared } from './database/change-shared.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';
 export { createDatabase } from './database/create-database.ts';

@@ -11,7 +11,7 @@ test('instances on the node that a drill resets return with it, so they do not b
     { kind: 'move', subject: 'web', from: 'n2', to: 'n3', hurts: false },
   ] as const;
   const lines = steps.map(({ subject }) => subject);
-  const planned = { kind: 'plan', plan: { steps }, lines } as const;
+  const planned = { kind: 'plan', databases: new Map(), plan: { steps }, lines } as const;
   expect(permanentStops(planned, 'n2')).toEqual(['low']);
   expect(permanentStops(planned)).toEqual(['each', 'low']);
 });

@@ -1,5 +1,6 @@
 /** @holdfast/model: the data model of a cluster. See README.md. */
 
+export * from './change/affects-placement.ts';
 export * from './change/apply-change.ts';
 export * from './change/configuration-change.ts';
 export * from './change/diff-configurations.ts';
@@ -126,6 +127,7 @@ export * from './readiness.ts';
 export * from './replication/acknowledgement.ts';
 export { catchUpProblem } from './replication/catch-up.ts';
 export * from './replication/checkpoint-request.ts';
+export * from './replication/current-costs.ts';
 export * from './replication/data-position.ts';
 export * from './replication/inspectable-databases.ts';
 export { decodeKeyValues, encodeKeyValues } from './replication/key-value-encoding.ts';

@@ -5,6 +5,7 @@ import type { ImageReport, ImageRequest } from './container-image.ts';
 import type {
   ApiRequest,
   AuditRecord,
+  Consent,
   MemberVoteAnswer,
   PreviewAnswer,
   RemoveMemberAnswer,
@@ -138,11 +139,11 @@ export interface ControlApi {
    */
   memberAddresses: { request: Sent<'memberAddresses'>; response: { readonly pending: true } | null };
   /** Makes this node move its resources away and exit. The response is sent when that has begun. */
-  leave: { request: Partial<Sent<'leave'>>; response: { readonly leaving: true } };
+  leave: { request: Partial<Sent<'leave'>> & Consent; response: { readonly leaving: true } };
   /** Stops all resources and all daemons, without changing the member list. */
   stopAll: { request: Origin; response: null };
   /** Sets a node attribute, or deletes it with null. The response is null if the lifetime is `reboot`. */
-  attribute: { request: Sent<'attribute'>; response: ChangeAnswer | null };
+  attribute: { request: Sent<'attribute'> & Consent; response: ChangeAnswer | null };
   /** Changes a ticket of this site, or deletes it with null. */
   siteTicket: { request: Sent<'siteTicket'>; response: null };
   /** Returns the policy engine's inputs for the current state and for a hypothetical change. */

@@ -1,4 +1,4 @@
-import type { ClusterInformation, ErrorCode } from '@holdfast/model';
+import type { ClusterInformation, CostKind, ErrorCode } from '@holdfast/model';
 import type { Author } from './author.ts';
 import type { ClaimRequest } from './claim.ts';
 import type { PageTokenChange } from './dashboard-auth.ts';
@@ -6,14 +6,20 @@ import type { DlmRequest } from './dlm.ts';
 import type { DrainRequest } from './drain.ts';
 import type { SiteTicketChange } from './site-ticket.ts';
 
+/** The consent that planned work needs if it costs a database data or makes its writes wait. */
+export interface Consent {
+  /** The costs that the caller accepts. Any other fails with CONSENT_REQUIRED. */
+  readonly accept?: readonly CostKind[];
+}
+
 /**
  * Options in the body of POST /v1/configuration. A dry run fails with AGENT_REFUSES if the agents reject the change;
  * otherwise the response contains their `warnings`.
  */
-export interface ChangeOptions {
+export interface ChangeOptions extends Consent {
   /** Whether to validate the change without applying it. @default false */
   readonly dryRun?: boolean;
-  /** Whether a dry run skips validation by the agents. @default false */
+  /** Whether to accept all costs, and to skip the validation of a dry run by the agents. @default false */
   readonly force?: boolean;
   /** The consent that `deletion-protection` requires. @default false */
   readonly allowDeletion?: boolean;

@@ -1,6 +1,7 @@
 import type { ControlClient } from '@holdfast/client';
 import { ConfigurationDraft, commitEdit, containsChange, withProtectionOf } from '@holdfast/formats';
 import {
+  affectsPlacement,
   type Configuration,
   type ConfigurationChange,
   type CostKind,
@@ -24,13 +25,13 @@ import {
   withRecordsRenamed,
 } from '@holdfast/model';
 import type { TransitionPreview } from '@holdfast/what-if';
-import { costsOfPreview, requireConsent } from '../database/change-costs.ts';
+import { acceptance, costsOfPreview, requireConsent } from '../database/change-costs.ts';
 import type { DisplayReader } from '../reading/display-reader.ts';
 import { agentFindings } from './agent-findings.ts';
 import { planChange, previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
-import { affectsPlacement, redundancyWarnings } from './redundancy-warnings.ts';
+import { redundancyWarnings } from './redundancy-warnings.ts';
 import { resolveHostNames } from './resolve-host-names.ts';
 import { restartWarnings } from './restart-warnings.ts';
 import { sendChange } from './send-change.ts';
@@ -232,10 +233,11 @@ async function checkAndSend(
     const known = configuredImages(before);
     if (!preview && [...configuredImages(after)].some((each) => !known.has(each))) warnings.push(NOT_PULLED);
   }
-  // A dry run sets `force` because the agent metadata was already checked above.
   const body = {
     change: json,
-    ...(dryRun ? { dryRun, force: true } : {}),
+    ...(dryRun ? { dryRun } : {}),
+    // A dry run has been checked above, and a step of a procedure by its command.
+    ...(dryRun || !options.accept ? { force: true } : acceptance(options.accept)),
     ...(dryRun || isAsked || options.allowDeletion ? { allowDeletion: true } : {}),
   };
   const answer = await sendChange(client, body, (present) => containsChange(present, change, after));

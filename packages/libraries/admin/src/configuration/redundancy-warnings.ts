@@ -1,6 +1,5 @@
 import { type ControlClient, lossOf } from '@holdfast/client';
 import { degradedInstances } from '@holdfast/health';
-import type { Configuration, ConfigurationChange, Resource } from '@holdfast/model';
 import { standbyRisks } from '../database/standby-risks.ts';
 import type { Preview } from './change-preview.ts';
 import { drbdStandbyRisks } from './drbd-standby-risks.ts';
@@ -49,22 +48,4 @@ export async function redundancyWarnings(
       found.push(`after this change, ${lossOf({ ...loss, proof: true, stops }).replace(/^A /, 'a ')}`);
   }
   return found;
-}
-
-/** Returns true if a change may affect placement. Changes to parameters and operations alone do not. */
-export function affectsPlacement({ operations }: ConfigurationChange, before: Configuration): boolean {
-  const known = new Map(before.resources.map((each) => [each.id, each]));
-  return operations.some((each) => {
-    if (each.kind === 'delete') return each.entityKind !== 'resource';
-    const { entity } = each;
-    if (entity.kind !== 'resource') return true;
-    const old = known.get(entity.value.id);
-    return old !== undefined && placementKey(old) !== placementKey(entity.value);
-  });
-}
-
-function placementKey(resource: Resource): string {
-  return JSON.stringify(resource, (key, value: unknown) =>
-    key === 'params' || key === 'operations' ? undefined : value,
-  );
 }

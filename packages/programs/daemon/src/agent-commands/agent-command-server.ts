@@ -28,6 +28,7 @@ export class AgentCommandServer {
   readonly #directory: string;
   readonly #socket: string;
   readonly #cluster: Cluster;
+  readonly #operatorView: Cluster;
   readonly #open = new Set<Caller>();
   #pipe: Socket | undefined;
   #retry: NodeJS.Timeout | undefined;
@@ -36,10 +37,17 @@ export class AgentCommandServer {
   /** Exit hook, needed because a fatal error skips the normal shutdown. */
   readonly #atExit = () => this.stop();
 
-  constructor(options: { readonly folder: string; readonly socket: string; readonly cluster: Cluster }) {
+  constructor(options: {
+    readonly folder: string;
+    readonly socket: string;
+    readonly cluster: Cluster;
+    /** Sends the requests of callers other than resource agents, whose writes a failover may be waiting for. */
+    readonly operatorRequest?: Cluster['request'];
+  }) {
     this.#directory = options.folder;
     this.#socket = options.socket;
     this.#cluster = options.cluster;
+    this.#operatorView = { ...options.cluster, request: options.operatorRequest ?? options.cluster.request };
   }
 
   /** Starts serving calls, on a full disk as soon as there is space. @throws Error if the directory is unusable */
@@ -102,7 +110,8 @@ export class AgentCommandServer {
     }
     this.#open.add(caller);
     if (this.#open.size >= MAX_CALLS) this.#pipe.pause();
-    const answer = await runProgram(caller.call, this.#cluster);
+    const isAgent = caller.call.environment.OCF_RESOURCE_INSTANCE !== undefined;
+    const answer = await runProgram(caller.call, isAgent ? this.#cluster : this.#operatorView);
     // If the caller is no longer in the set, `stop` has already replied to it.
     if (!this.#open.delete(caller)) return;
     replyToCaller(caller, answer);

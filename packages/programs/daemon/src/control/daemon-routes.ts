@@ -1,6 +1,6 @@
 import type { History } from '@holdfast/history';
 import { JsonText } from '@holdfast/history';
-import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
+import { COST_KINDS, HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import { currentState } from '@holdfast/pacemaker-tools';
 import {
   type AgentsReport,
@@ -51,6 +51,8 @@ export interface DaemonParts {
 }
 
 type SendRequest = (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
+
+const PLANNED_WORK: readonly string[] = [CONTROL_PATHS.change, CONTROL_PATHS.attribute, CONTROL_PATHS.leave];
 
 /** Returns the handlers for all routes of the control API. `AccessControl.admit` has authorized the route. */
 export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, ControlHandler>> {
@@ -142,10 +144,12 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     ),
   };
   for (const route of Object.keys(API_REQUESTS)) {
-    handlers[route] = async (body, { peer }) =>
-      access.request(readRequest(route, new RequestFields(body)), peer, (request) =>
-        sendWithAuthor(request, peer),
-      );
+    handlers[route] = async (body, { peer }) => {
+      const fields = new RequestFields(body);
+      const send = PLANNED_WORK.includes(route) ? withConsent(parts, sendWithAuthor, fields) : sendWithAuthor;
+      if (route === CONTROL_PATHS.change) return changeConfiguration(parts, send, fields, peer);
+      return access.request(readRequest(route, fields), peer, (request) => send(request, peer));
+    };
   }
   handlers[CONTROL_PATHS.configuration] = async (body, { peer }) => {
     const isLocal = new RequestFields(body).value('local') === 'true';
@@ -155,9 +159,15 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
         : parts.request(request),
     );
   };
-  handlers[CONTROL_PATHS.change] = (body, { peer }) =>
-    changeConfiguration(parts, sendWithAuthor, new RequestFields(body), peer);
   return Object.fromEntries(Object.entries(handlers).map(([route, each]) => [route, explained(parts, each)]));
+}
+
+/** Wraps `send` so that it refuses the costs that a request's body does not accept. */
+function withConsent({ membership }: DaemonParts, send: SendRequest, fields: RequestFields): SendRequest {
+  const { accept = [] } = fields.optionalChoices('accept', COST_KINDS);
+  const accepted = fields.flag('force', false) ? COST_KINDS : accept;
+  return (request, peer) =>
+    membership.member?.costs.guard(request, accepted, (each) => send(each, peer)) ?? send(request, peer);
 }
 
 /** Wraps a handler so that its errors about a missing leader give the remedy. */

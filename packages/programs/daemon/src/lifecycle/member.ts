@@ -35,6 +35,7 @@ import { secretReferenceError } from '@holdfast/requests';
 import { AddressBook } from '../addresses/address-book.ts';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import { RUN_DIRECTORY_LEVEL, retireEarlierDirectory } from '../configuration/run-directory.ts';
+import { CostCheck } from '../control/cost-check.ts';
 import { HardwareRecord } from '../join/hardware-record.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
 import type { MachineQuery } from '../machines/machine-directory.ts';
@@ -70,6 +71,7 @@ export class Member implements MeasuredMember {
   /** This node's view of the cluster, for agent commands and metrics. */
   readonly seen: Cluster;
   readonly observers: Observers;
+  readonly costs: CostCheck;
   readonly early: EarlyWarningMonitor;
   readonly privateParameters = new PrivateParameters((request) => this.agents(request));
   readonly #options: MemberOptions;
@@ -251,10 +253,18 @@ export class Member implements MeasuredMember {
       reach: () => this.reach(),
       ping: (node, timeoutMs) => pingPeer(relay, () => this.links(), node, timeoutMs),
     });
+    this.costs = new CostCheck({
+      self: first.name,
+      policyWorker: adapters.policyWorker,
+      configuration: applied,
+      request,
+      setUpDatabase: (step) => this.setUpDatabase(step),
+    });
     this.#agentCommands = new AgentCommandServer({
       folder: paths.commands,
       socket: configuration.socket,
       cluster: this.seen,
+      operatorRequest: (each) => this.costs.guard(each, [], this.seen.request),
     });
     this.observers = new Observers(options, {
       seen: this.seen,

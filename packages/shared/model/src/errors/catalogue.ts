@@ -121,7 +121,8 @@ export const CATALOGUE = {
   CONSENT_REQUIRED: {
     what: '{problem}',
     why: 'planned work needs consent for that, so it was not carried out',
-    action: 'consent with --accept {kinds} (in the crm shell: commit force), or {alternative}',
+    action:
+      'consent with holdfast\'s --accept {kinds} (crm shell: commit force; API: "accept"), or {alternative}',
     exitCode: EXIT.unsafe,
   },
   DRAIN_FAILED: {

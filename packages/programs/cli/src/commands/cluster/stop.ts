@@ -1,4 +1,5 @@
 import {
+  acceptance,
   afterShutdown,
   explainState,
   fetchConfiguration,
@@ -59,7 +60,7 @@ export class ClusterStop extends PreviewableCommand {
         ? 'moving resources off this node'
         : 'stopping the resources of this node, because no other node can take them';
     const leave = async () => {
-      const answer = await client.leave({ timeoutMs: flags.within });
+      const answer = await client.leave({ timeoutMs: flags.within, ...acceptance(flags.accept) });
       this.printLines(`${what}; the daemon will then exit`);
       return answer;
     };

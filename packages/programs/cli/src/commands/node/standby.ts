@@ -1,4 +1,5 @@
 import {
+  acceptance,
   checkCanEmpty,
   type EditResult,
   fetchConfiguration,
@@ -77,7 +78,13 @@ export class NodeStandby extends NodeEditCommand {
         flags.force || this.fileOf(flags) ? [] : await pullImagesFor(this.client(flags), standBy, log);
       for (const warning of warnings) log(`warning: ${warning}`);
       for (const node of nodes) {
-        await this.client(flags).attribute({ node, name: 'standby', value: 'on', lifetime: 'reboot' });
+        await this.client(flags).attribute({
+          node,
+          name: 'standby',
+          value: 'on',
+          lifetime: 'reboot',
+          ...acceptance(flags.accept),
+        });
         this.printLines(`${node}: standby until it restarts`);
       }
       const { configuration } = await fetchConfiguration(this.client(flags));
