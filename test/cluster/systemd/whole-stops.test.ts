@@ -8,7 +8,7 @@ import {
   installedMachinesSkipReason,
   type SystemdContainer,
 } from '../../harness/containers/systemd-cluster.ts';
-import { GENEROUS_TIMING, until } from '../../harness/timing.ts';
+import { GENEROUS_TIMING, pause, until } from '../../harness/timing.ts';
 import { UnitPair } from './unit-pair.ts';
 
 const reason = installedMachinesSkipReason();
@@ -129,6 +129,18 @@ describe.skipIf(reason)('with default settings', { timeout: 600_000 }, () => {
     await expectUndisturbed();
   });
 
+  test('the services that only a target wants are guarded and monitored', async () => {
+    await run(['systemd:app.target']);
+    for (const unit of ['front', 'back']) await guarded(unit);
+    await m2.type('systemctl start front back app.target');
+    expect(running(m2, 'front', 'back', 'host')).toEqual(['host']);
+    await expectUndisturbed();
+    await m1.type('systemctl kill --signal=SIGKILL front');
+    await until('the failure', 60_000, async () => (await pair.status()).failures.length > 0);
+    await until('the recovery', 60_000, () => [m1, m2].some((each) => running(each, 'front').length > 0));
+    await m1.type('holdfast resource cleanup');
+  });
+
   test('a stop waits for other units, also under another class and if the unit refuses it', async () => {
     await m1.type('systemctl start refuses');
     await run(['systemd:base', 'systemd:refuses', 'service:native', 'lsb:scripted'], 'meta ordered=false');
@@ -142,6 +154,23 @@ describe.skipIf(reason)('with default settings', { timeout: 600_000 }, () => {
   test('a stop may outlast TimeoutStopSec where systemd allows that', async () => {
     await run(['systemd:steps', 'systemd:extends']);
     expect(await m1.type('holdfast resource stop service --yes --wait 3min 2>&1')).not.toContain('warning');
+    await expectUndisturbed();
+  });
+
+  test('a stop keeps the time that it has gained while other units stop, start and get guards', async () => {
+    await m1.type('systemctl start refuses');
+    await run(
+      ['systemd:steps', 'systemd:extends', 'systemd:refuses', 'systemd:native'],
+      'meta ordered=false',
+    );
+    const stopped = m1.type('holdfast resource stop service --yes --wait 3min 2>&1');
+    await pause(8000);
+    await m1.type('holdfast configure primitive late systemd:base');
+    expect(await stopped).not.toContain('warning');
+    await guarded('base');
+    await until('the reload', 30_000, () =>
+      m1.type('test ! -e /run/systemd/system/holdfast-reload-due').then(() => true),
+    );
     await expectUndisturbed();
   });
 

@@ -100,6 +100,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
         locator,
         systemctl,
         commandDirectory: options.commandDirectory,
+        applied: options.applied,
         ...(options.unitDirectory === undefined ? {} : { unitDirectory: options.unitDirectory }),
       },
       runFolder,

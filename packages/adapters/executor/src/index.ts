@@ -12,6 +12,7 @@ export { resolveSecrets } from './secrets/resolve-secrets.ts';
 export { raisePriority, restorePriority, useRealTimeScheduling } from './spawner/cpu-priority.ts';
 export { dropOomProtection } from './spawner/oom-protection.ts';
 export { configurationTestOf, hasKnownServer } from './systemd/configuration-tests.ts';
+export { busyService, takeDueReload } from './systemd/daemon-reload.ts';
 export { hasLoadedDropIn } from './systemd/drop-in.ts';
 export { runningSystemctl } from './systemd/known-units.ts';
 export { isPackageManagerRunning } from './systemd/package-manager.ts';

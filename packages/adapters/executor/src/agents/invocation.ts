@@ -1,3 +1,4 @@
+import type { Configuration } from '@holdfast/model';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { AgentLocator } from './agent-locator.ts';
 
@@ -60,4 +61,6 @@ export interface InvocationHost {
   readonly unitDirectory?: string;
   /** Directory of the cluster commands such as crm_attribute; undefined without a daemon. */
   readonly commandDirectory?: string | undefined;
+  /** Returns the configuration as this node has applied it. */
+  readonly applied?: (() => Configuration | undefined) | undefined;
 }

@@ -7,6 +7,7 @@ import { OCF, unitOfScript } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { Invocation, InvocationHost, ProcedureContext } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
+import { reloadSoon } from './daemon-reload.ts';
 import { UNIT_DIRECTORY } from './drop-in.ts';
 import { MAX_OUTPUT_BYTES } from './known-units.ts';
 import { delayOf, isUnfinished, restoreRefusals, urgeStop } from './stop-jobs.ts';
@@ -41,7 +42,7 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
     prolongStop({ run, context });
     // The name of a script may be an alias of its unit, and the unit may be a wrapper.
     const reservedMs = Math.floor(context.timeoutMs() * (1 - SHARE_OF_SYSTEMD));
-    const tree = await sessionOf(context, systemctl, reservedMs).read(name).catch(asInterruption);
+    const tree = await sessionOf(context, systemctl, host, reservedMs).read(name).catch(asInterruption);
     // The script would report success for a start that a guard has skipped. A stop goes on, or it would cost the node.
     if (tree instanceof Interruption && operation === 'start')
       return { ...tree.report, exitReason: `systemd does not answer, so ${name} cannot get its permit` };
@@ -50,7 +51,7 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
     if (operation === 'stop') {
       permits.withdraw(names);
       if (tree instanceof Interruption) return runScript(context);
-      const session = sessionOf(context, systemctl);
+      const session = sessionOf(context, systemctl, host);
       return stopUnitFirst({ run, name, unitDirectory, session, context }, tree, runScript).catch((error) =>
         explained(run, context, asInterruption(error).report, session.obstacle),
       );
@@ -78,7 +79,7 @@ async function stopUnitFirst(
     if (first === undefined) {
       session.obstacle = undefined;
       const report = await runScript(context);
-      if (restoreRefusals(unitDirectory, units)) await session.request(['daemon-reload']);
+      if (restoreRefusals(unitDirectory, units)) await reloadSoon(stop);
       return report;
     }
     prolongStop(stop);
@@ -100,11 +101,16 @@ function explained(
 }
 
 /** @param reservedMs the end of the operation's timeout, which the session may not use */
-function sessionOf(context: ProcedureContext, file: string, reservedMs = 0): SystemctlSession {
+function sessionOf(
+  context: ProcedureContext,
+  file: string,
+  host: InvocationHost,
+  reservedMs = 0,
+): SystemctlSession {
   const remainingMs = () => Math.max(0, context.remainingMs() - reservedMs);
   const program = { file, env: SYSTEMCTL_ENVIRONMENT, maxOutputBytes: MAX_OUTPUT_BYTES };
   const execute = (args: readonly string[]) => context.check({ ...program, args, timeoutMs: remainingMs() });
-  return new SystemctlSession({ execute, remainingMs });
+  return new SystemctlSession({ execute, remainingMs }, host.applied);
 }
 
 function asInterruption(error: unknown): Interruption {

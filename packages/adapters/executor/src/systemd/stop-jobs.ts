@@ -1,5 +1,6 @@
+import { busyService } from './daemon-reload.ts';
 import { removeDropIn, writeUnitFile } from './drop-in.ts';
-import type { UnitOperation } from './unit-operation.ts';
+import { isPastHalfTime, type UnitOperation } from './unit-operation.ts';
 import { hasJob, isDown, type UnitProperties } from './unit-properties.ts';
 
 export const STOP = ['stop', '--no-block'];
@@ -7,7 +8,7 @@ const DAEMON_UNIT = 'holdfastd.service';
 /** Sorts after the operator's `override.conf`. */
 const ALLOW_STOP = 'zz-holdfast-allow-stop.conf';
 
-type Host = Pick<UnitOperation, 'session' | 'unitDirectory'>;
+type Host = Pick<UnitOperation, 'session' | 'unitDirectory' | 'context'>;
 
 /** Whether systemd has not finished with a unit. Its processes may outlast that. */
 export function isUnfinished(unit: UnitProperties): boolean {
@@ -15,12 +16,12 @@ export function isUnfinished(unit: UnitProperties): boolean {
 }
 
 /** Requests the stop of those units that are not stopping: their job is missing, waiting, or has been replaced. */
-export async function urgeStop(
-  { session, unitDirectory }: Host,
-  units: readonly UnitProperties[],
-): Promise<void> {
+export async function urgeStop(host: Host, units: readonly UnitProperties[]): Promise<void> {
+  const { session, unitDirectory } = host;
   const unmoved = units.filter((each) => isUnfinished(each) && each.ActiveState !== 'deactivating');
   if (unmoved.length === 0) return;
+  const needsReload = unmoved.some(({ RefuseManualStop }) => RefuseManualStop === 'yes');
+  if (needsReload && !isPastHalfTime(host) && (await busyService(session.query))) return;
   // The refusal is meant for people, and would cost the node. A unit that was found running has no drop-in of a start.
   const allowed = unmoved.filter(
     ({ name, RefuseManualStop }) =>

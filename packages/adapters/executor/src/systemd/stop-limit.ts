@@ -1,3 +1,4 @@
+import { busyService } from './daemon-reload.ts';
 import { removeDropIn, writeUnitFile } from './drop-in.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import { stopTimeoutMsOf, type UnitProperties } from './unit-properties.ts';
@@ -89,16 +90,17 @@ export class StopLimit {
     const { name } = unit;
     const limitMs = stopTimeoutMsOf(unit);
     if (!isLifted(unit) && waitedMs < limitMs / 3) return;
+    const gainsTime = waitedMs + context.remainingMs() - KILL_RESERVE_MS > limitMs;
+    const mayLift =
+      gainsTime &&
+      !hasUnitsTimeout(this.#operation) &&
+      name.endsWith('.service') &&
+      unit.SendSIGKILL === 'yes';
+    const mayWait = mayLift && !isLifted(unit) && waitedMs < (2 * limitMs) / 3;
+    if (mayWait && (await busyService(session.query, [name]))) return;
     this.#examined.add(name);
     if (!isLifted(unit)) {
-      const gainsTime = waitedMs + context.remainingMs() - KILL_RESERVE_MS > limitMs;
-      if (
-        !gainsTime ||
-        hasUnitsTimeout(this.#operation) ||
-        !name.endsWith('.service') ||
-        unit.SendSIGKILL !== 'yes'
-      )
-        return;
+      if (!mayLift) return;
       const { code, stdout } = await session.request(['cat'], name);
       if (code !== 0 || /^\s*Timeout(Stop)?Sec\s*=/m.test(stdout)) return;
       if (!writeUnitFile(unitDirectory, `${name}.d/${DROP_IN}`, '[Service]\nTimeoutStopSec=infinity\n'))

@@ -31,7 +31,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
     maxOutputBytes: MAX_OUTPUT_BYTES,
     exitCode: (code) => code,
     procedure: (context) => {
-      const session = new SystemctlSession(context);
+      const session = new SystemctlSession(context, host.applied);
       const permits = new UnitPermits(unitDirectory);
       const operation = { run, name, unitDirectory, commandDirectory, permits, session, context };
       return perform(operation, operate, systemctl);

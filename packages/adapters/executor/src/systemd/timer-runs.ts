@@ -11,10 +11,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { TIMER_RECORDS_LEVEL, timerRecordName } from '@holdfast/model';
+import { busyService } from './daemon-reload.ts';
 import { hasDropIn, removeDropIn, writeUnitFile } from './drop-in.ts';
 import { elapsedMsOf } from './stop-limit.ts';
 import { TimerRecord } from './timer-record.ts';
-import type { UnitOperation } from './unit-operation.ts';
+import { isPastHalfTime, type UnitOperation } from './unit-operation.ts';
 import { isDown, type UnitProperties } from './unit-properties.ts';
 import type { UnitTree } from './unit-verdict.ts';
 
@@ -40,7 +41,11 @@ export async function takeOverRuns(operation: UnitOperation, tree: UnitTree): Pr
   const isLoaded = ({ unit, parts }: UnitTree) =>
     unit.Persistent === 'yes' &&
     (!isRecorded || parts.every((job) => job.Requires.includes(recorderOf(name))));
-  if (!isLoaded(await session.read(name))) await session.request(['daemon-reload']);
+  if (!isLoaded(await session.read(name))) {
+    while (!isPastHalfTime(operation) && (await busyService(session.query)))
+      await session.pause('another service is starting or stopping');
+    await session.request(['daemon-reload']);
+  }
   const last = await record.read();
   // Nothing would update this record at the next run.
   if (last && !isRecorded) await record.delete();

@@ -13,3 +13,7 @@ export interface UnitOperation {
   readonly session: SystemctlSession;
   readonly context: ProcedureContext;
 }
+
+export function isPastHalfTime({ context }: Pick<UnitOperation, 'context'>): boolean {
+  return context.remainingMs() <= context.timeoutMs() / 2;
+}

@@ -1,5 +1,6 @@
 import { OCF } from '@holdfast/model';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
+import { reloadSoon } from './daemon-reload.ts';
 import { hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
 import { delayOf, isUnfinished, restoreRefusals, STOP, urgeStop } from './stop-jobs.ts';
@@ -15,7 +16,7 @@ import { Interruption } from './systemctl-session.ts';
 import { cancelUnrecordedRun, catchUpRecord, handOverRuns, takeOverRuns } from './timer-runs.ts';
 import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
 import { guardedNames } from './unit-guard.ts';
-import type { UnitOperation } from './unit-operation.ts';
+import { isPastHalfTime, type UnitOperation } from './unit-operation.ts';
 import {
   hasJob,
   isDown,
@@ -36,7 +37,6 @@ import {
   verdictOf,
   watchedProcessOf,
 } from './unit-verdict.ts';
-import { solelyWantedNames } from './wanted-units.ts';
 import { isActivator, isTimer } from './wrapper-unit.ts';
 
 /** The result of an operation, with what is needed to explain a failure. */
@@ -89,7 +89,7 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
     for (const part of written) writeDropIn(unitDirectory, part);
     if (written.length > 0) tree = await session.read(name);
     const controlled = unitsOf(tree).filter((each) => own.includes(each.name));
-    if (!controlled.every(hasLoadedDropIn)) await session.request(['daemon-reload']);
+    if (!controlled.every(hasLoadedDropIn)) await reloadSoon(operation);
     if (isTimer(tree.unit)) await prepareTimer(operation, tree);
   }
   const outcome = await activate(operation, 'start');
@@ -191,12 +191,11 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   if (isRefusal(report) && isFinal) return outcomeOf(report);
   permits.withdraw([name, ...ownNames(tree)]);
   permits.set(dependentNames(tree), `for-${tree.unit.name}`, false);
-  const wanted = await solelyWantedNames(operation, tree);
   let hasSignalled = false;
   const limit = new StopLimit(operation);
   const interrupted = new Set<string>();
   for (; ; tree = await session.read(name)) {
-    const units = [...unitsOf(withoutOthers(operation, tree)), ...(await session.show(wanted))];
+    const units = unitsOf(withoutOthers(operation, tree));
     await limit.watch(units);
     const remaining = units.filter((each) => !isStopped(each));
     const [first] = remaining;
@@ -240,10 +239,11 @@ function mayRunOn(operation: UnitOperation, job: UnitProperties): boolean {
  * @param isOutdated whether systemd has loaded other files that have been removed
  */
 async function release(
-  { name, unitDirectory, session }: UnitOperation,
+  operation: UnitOperation,
   units: readonly UnitProperties[],
   isOutdated: boolean,
 ): Promise<void> {
+  const { name, unitDirectory, session } = operation;
   for (const each of new Set([name, ...namesOf(units)])) removeDropIn(unitDirectory, each);
   const failed = units.filter(({ ActiveState }) => ActiveState === 'failed');
   if (failed.length > 0) await session.request(['reset-failed'], ...namesOf(failed));
@@ -252,7 +252,7 @@ async function release(
     isOutdated ||
     (units.some(hasLoadedDropIn) && unitsOf(await session.read(name)).some(hasLoadedDropIn))
   )
-    await session.request(['daemon-reload']);
+    await reloadSoon(operation);
 }
 
 async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
@@ -311,10 +311,6 @@ function namesOf(units: readonly UnitProperties[]): string[] {
 
 async function reload({ name, session }: UnitOperation): Promise<UnitOutcome> {
   return outcomeOf(await session.request(['reload'], name));
-}
-
-function isPastHalfTime({ context }: UnitOperation): boolean {
-  return context.remainingMs() <= context.timeoutMs() / 2;
 }
 
 /** The limit of a unit does not apply to processes that systemd leaves running, so it must not delay their signal. */

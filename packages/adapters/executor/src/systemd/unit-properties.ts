@@ -1,5 +1,6 @@
 /** systemctl prints each value of these properties on one line, whatever the unit's file contains. */
 const PROPERTIES = [
+  'Names',
   'LoadState',
   'ActiveState',
   'SubState',

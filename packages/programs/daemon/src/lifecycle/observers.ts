@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { AlertDispatcher, IncidentManager, LeaderlessWatch, OutageWatch } from '@holdfast/alerts';
 import { DrillCoordinator, type OutOfBandRunner } from '@holdfast/drills';
 import type { EarlyWarningMonitor } from '@holdfast/early-warning';
-import { runningSystemctl, UnitGuards, UnitPermits } from '@holdfast/executor';
+import { busyService, runningSystemctl, takeDueReload, UnitGuards, UnitPermits } from '@holdfast/executor';
 import { SPARSE_MESH_LEVEL } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
@@ -232,7 +232,11 @@ function guardKeeper(
     units,
     permits,
     guards: new UnitGuards({ permits, stateDirectory: paths.root }),
-    reload: async () => (await runner.run(reload)) === undefined,
+    reload: async () => {
+      const query = systemctlQuery(runner, CHECK_TIMEOUT_MS);
+      return !(query && (await busyService(query))) && (await runner.run(reload)) === undefined;
+    },
+    takeDueReload,
     onError: (error) => faults.report(GUARDS, error),
   });
 }

@@ -24,8 +24,10 @@ export interface GuardKeeperOptions {
   readonly units: Pick<UnitWatcher, 'unitsOf' | 'read' | 'runningAmong'>;
   readonly permits: Pick<UnitPermits, 'isKnown' | 'set'>;
   readonly guards: Pick<UnitGuards, 'list' | 'write' | 'remove'>;
-  /** Makes systemd read the units' files again. Returns false if it does not answer. */
+  /** Makes systemd read the units' files again. Returns false if it does not answer, or if that must wait. */
   readonly reload: () => Promise<boolean>;
+  /** Returns whether an operation has put off a reload since the last call. */
+  readonly takeDueReload: () => boolean;
   readonly onError: (error: unknown) => void;
 }
 
@@ -156,6 +158,7 @@ export class GuardKeeper implements Observer {
       await guards.remove(unit);
       this.#needsReload = true;
     }
+    if (this.#options.takeDueReload()) this.#needsReload = true;
     if (this.#needsReload) this.#needsReload = !(await reload());
   }
 

@@ -111,7 +111,8 @@ export class UnitWatcher implements Observer {
   /** Asks systemd about the units of these agents. Returns false if it does not answer. */
   async read(agents: readonly string[]): Promise<boolean> {
     const query = this.#options.query();
-    const units = query && (await readUnits(query, agents));
+    const units =
+      query && (await readUnits(query, agents, () => this.#options.seen.configuration().configuration));
     for (const [name, unit] of units ?? []) this.#units.set(name, unit);
     return units !== undefined;
   }
@@ -243,13 +244,13 @@ export class UnitWatcher implements Observer {
   }
 }
 
-/** The directory is in memory, and is read synchronously because the thread pool may be waiting for a stalled disk. */
 /** Returns a test of whether a unit runs now. A timer has no processes, so only the last reading shows its state. */
 function activityTest(): (unit: UnitProperties) => boolean {
   const invoked = new Set(invocations());
   return (unit) => (unit.name.endsWith('.service') ? invoked.has(`invocation:${unit.name}`) : !isDown(unit));
 }
 
+/** The directory is in memory, and is read synchronously because the thread pool may be waiting for a stalled disk. */
 function invocations(): string[] {
   try {
     return readdirSync(INVOCATIONS);

@@ -33,6 +33,7 @@ function host(statements: string, onError = (error: unknown): void => expect.unr
     permits,
     guards,
     reload,
+    takeDueReload: () => false,
     onError,
   });
   keeper.start();
