@@ -3,7 +3,7 @@ import { Resolver } from 'node:dns/promises';
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
-import { checkTcp } from '@holdfast/executor/host';
+import { checkTcp, unsafeForRoot } from '@holdfast/executor/host';
 import { isGoodStatus } from '@holdfast/model';
 import { startCheck } from '../../shared/scripts/start-check.ts';
 
@@ -86,6 +86,8 @@ async function checkCommand(
   timeoutMs: number,
   env: Readonly<Record<string, string>>,
 ): Promise<string | undefined> {
+  const unsafe = await unsafeForRoot(command);
+  if (unsafe) return unsafe;
   // The command is passed in the environment, or a check with `pgrep -f` would find its own shell.
   const child = await startCheck(() =>
     spawn('/bin/sh', ['-c', 'eval "$POOL_CHECK"'], {

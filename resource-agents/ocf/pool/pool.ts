@@ -10,6 +10,7 @@ import {
   SupervisedProcess,
   unlessAbsent,
 } from '@holdfast/agent-sdk';
+import { unsafeForRoot } from '@holdfast/executor/host';
 import { readPoolPorts, resourceIdOf } from '@holdfast/model';
 import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import { KILLED_CODE, ToolError } from '../../shared/processes/run-tool.ts';
@@ -142,7 +143,9 @@ function settingsOf(context: Context): PoolSettings {
 }
 
 async function checkCommand(context: Context): Promise<void> {
-  const { backend } = context.parameters;
+  const { backend, check, check_ask } = context.parameters;
+  const unsafe = check === 'command' && (await unsafeForRoot(check_ask ?? ''));
+  if (unsafe) throw new NotInstalledError(unsafe);
   const [command, ...args] = COMMANDS[backend];
   const result = await context.run(command, args, { timeoutMs: context.remainingMs });
   const { code } = result;

@@ -14,7 +14,7 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { invalidCheckIn, serviceProblem } from '@holdfast/executor/host';
+import { invalidCheckIn, serviceProblem, unsafeCheck } from '@holdfast/executor/host';
 import { watchForErrorLine } from './startup-output.ts';
 
 /** Set during a start, which ends with a monitor. A process of the agent runs one operation. */
@@ -221,6 +221,9 @@ function readinessProblem(context: Context): Promise<string | undefined> {
   const timeoutMs = Math.max(1, Math.min(context.parameters.ready_timeout, context.remainingMs));
   const { user, ready_user = user } = context.parameters;
   return serviceProblem(context.parameters, timeoutMs, async (file, args, env) => {
+    const isRoot = context.parameters.ready_user === undefined && (user ?? 'root') === 'root';
+    const unsafe = isRoot && (await unsafeCheck(context.parameters));
+    if (unsafe) return unsafe;
     const { code, stderr } = await context.run(file, args, {
       timeoutMs,
       env,

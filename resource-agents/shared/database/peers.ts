@@ -17,9 +17,9 @@ const MEMORY = 'holdfast-peers';
 const NOT_FOUND_CODES = [78, 105];
 const LINK_LOCAL = /^(fe80:|169\.254\.)/i;
 
-/** What an instance tells the others about its connections. */
+/** What an instance publishes for its peers about its connections. */
 export interface Peer {
-  /** The addresses from which it connects. Without any, as under an earlier version, they are unknown. */
+  /** The addresses from which it connects. Without any, they are unknown. */
   readonly sources: readonly string[];
   /** `encrypted`: its server accepts TLS. `verified`: a client can also tell that it has reached this server. */
   readonly tls?: 'encrypted' | 'verified' | undefined;

@@ -27,7 +27,8 @@ const CONFIGURATION = `
 primitive app ocf:holdfast:service params command="exec sleep 1000" ready_command="${CHECKS.join('; ')}" \\
   environment="MODE=PlantedVariable8 DSN=app:PlantedDsn9@tcp(db)/shop" op monitor interval=2s
 colocation app-with-address inf: app vip
-primitive broken ocf:holdfast:service params command="exec sleep 1000" ready_command="echo denied: PlantedEcho10 >&2; false" \\
+# ask for PlantedComment15
+primitive broken ocf:holdfast:service description="Shop, as admin / PlantedDescription16" params command="exec sleep 1000" ready_command="echo denied: PlantedEcho10 >&2; false" \\
   op start timeout=3s op_params passwd=PlantedOperation11
 primitive spare stonith:fence_ipmilan params ip=127.0.0.1 username=admin password=PlantedFence12 pcmk_host_list=none \\
   meta target-role=Stopped

@@ -4,7 +4,7 @@ import { entitiesIn } from './secret-reference-error.ts';
 
 /**
  * Refuses a request that would store the placeholder of a hidden secret, as in a statement that was copied from a
- * terminal. What an earlier version has stored may stay, so that its resource can still be edited.
+ * terminal. What is stored may stay, so that its resource can still be edited.
  */
 export function maskedValueError(
   request: ApiRequest | ReadIndexRequest,

@@ -14,7 +14,7 @@ import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import { changeError, type ProposedChange } from './proposed-change.ts';
 
 /**
- * Refuses a change that gives a data directory or a disk a second writer. What an earlier version has stored may stay.
+ * Refuses a change that gives a data directory or a disk a second writer. What is stored may stay.
  */
 export function sharedDataError(
   context: NodeContext,

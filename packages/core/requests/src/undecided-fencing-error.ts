@@ -5,7 +5,7 @@ import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import { changeError, type ProposedChange } from './proposed-change.ts';
 
 /**
- * Refuses a change after which it is unknown what a fence device proves. What an earlier version has stored may stay.
+ * Refuses a change after which it is unknown what a fence device proves. What is stored may stay.
  */
 export function undecidedFencingError(
   context: NodeContext,

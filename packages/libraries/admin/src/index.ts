@@ -120,6 +120,7 @@ export {
   fetchVersions,
   type Version,
 } from './history/configuration-versions.ts';
+export { refuseReplacedSecrets } from './history/earlier-secrets.ts';
 export { type FetchedHistory, fetchHistory, findStory } from './history/fetch-history.ts';
 export {
   type FetchedIncidents,

@@ -15,6 +15,14 @@ const SECRET = 'Zq7x41wK9';
 /** The name of a parameter, its value with `S!` for the secret, and what may be shown of it. */
 const SPELLINGS = [
   ['password', 'S!', '******'],
+  [
+    'description',
+    "The shop's PostgreSQL on web-1 (v2), as admin / S!",
+    "The shop's PostgreSQL on web-1 (v2), as admin ******",
+  ],
+  ['description', 'IPMI of m1 at 192.0.2.1: S!', 'IPMI of m1 at ******'],
+  ['description', 'sesame is the password, or S!', '******'],
+  ['comments', 'ask for S!', 'ask for ******'],
   ['vault', 'S!', '******'],
   ['masterauth', 'S!', '******'],
   ['bindpw', 'S!', '******'],

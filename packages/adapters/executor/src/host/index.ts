@@ -2,7 +2,7 @@
 
 export { arpDestination, arpRequest, arpSender } from './arp-packets.ts';
 export { isExecutable } from './is-executable.ts';
-export { isReplaceable } from './is-replaceable.ts';
+export { isReplaceable, unsafeForRoot } from './is-replaceable.ts';
 export {
   type FilterInstruction,
   interfaceIndex,
@@ -18,4 +18,5 @@ export {
   invalidCheckIn,
   parseEndpoint,
   serviceProblem,
+  unsafeCheck,
 } from './service-checks.ts';

@@ -1,7 +1,11 @@
 import { connect, type Socket } from 'node:net';
+import { unsafeForRoot } from './is-replaceable.ts';
 
 /** Maximum number of characters of an HTTP response searched for the status line. */
 const STATUS_LINE_LENGTH = 64;
+
+/** The exit code of a shell for a program that it may not run. */
+const CANNOT_EXECUTE = 126;
 
 /** Address that a TCP or HTTP check connects to. */
 export interface Endpoint {
@@ -52,6 +56,14 @@ export async function serviceProblem(
   const problem = endpoint && (await checkTcp(endpoint, timeoutMs));
   if (problem !== undefined || ready_http === undefined) return problem;
   return checkHttp(new URL(ready_http), timeoutMs);
+}
+
+/** Returns the result that stands for a command which root must not run, unless the user has chosen root by name. */
+export async function unsafeCheck({
+  ready_command = '',
+}: ServiceChecks): Promise<Awaited<ReturnType<CheckRunner>> | undefined> {
+  const unsafe = await unsafeForRoot(ready_command);
+  return unsafe ? { code: CANNOT_EXECUTE, stderr: `${unsafe}; correct that, or set ready_user` } : undefined;
 }
 
 /** Parses `host:port`, `[v6]:port`, `:port` or `port`. Returns undefined for anything else. */

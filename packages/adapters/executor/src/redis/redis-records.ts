@@ -65,7 +65,7 @@ export class RedisRecords {
     await this.#run('crm_attribute', [...SET, '--name', this.primaryOption, '--update', node]);
   }
 
-  /** Whether the resource began under the checks, and not under Pacemaker or an earlier version. */
+  /** Whether the resource began under the checks, rather than having been found running. */
   async isChecked(): Promise<boolean> {
     return (await this.#read([...SET, '--name', this.#checked])) !== undefined;
   }

@@ -1,6 +1,6 @@
 /*
  * A reload makes systemd compute the deadline of each start and stop again from its beginning. It thus forgets the time
- * that a service has asked for with EXTEND_TIMEOUT_USEC, or that its further commands have got, and may kill it at once.
+ * that a service has asked for with EXTEND_TIMEOUT_USEC, or that its further commands have got, and may kill it.
  * The cluster therefore reloads while no service is in the middle of such work.
  */
 import { existsSync, rmSync } from 'node:fs';

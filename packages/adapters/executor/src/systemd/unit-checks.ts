@@ -1,6 +1,6 @@
 import { parseDurationMs } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
-import { invalidCheckIn, serviceProblem } from '../host/service-checks.ts';
+import { invalidCheckIn, serviceProblem, unsafeCheck } from '../host/service-checks.ts';
 import { Interruption } from './systemctl-session.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import type { UnitProperties } from './unit-properties.ts';
@@ -29,6 +29,9 @@ export async function unansweredCheck({
   const problem = await serviceProblem(run.attributes, timeoutMs, async (shell, words, env) => {
     const { ready_user: User } = run.attributes;
     const owner = User === undefined ? (await session.read(name)).unit : { User, Group: '' };
+    const isRoot = User === undefined && ['', 'root'].includes(owner.User);
+    const unsafe = isRoot && (await unsafeCheck(run.attributes));
+    if (unsafe) return unsafe;
     const [file = shell, ...args] = asUserOf(owner, [shell, ...words]);
     const report = await context.check({
       file,

@@ -1,6 +1,12 @@
 import type { ControlClient } from '@holdfast/client';
-import { HoldfastError, revisionedConfigurationFromJson, secretValuesOf } from '@holdfast/model';
+import {
+  type Configuration,
+  HoldfastError,
+  revisionedConfigurationFromJson,
+  secretValuesOf,
+} from '@holdfast/model';
 import { secretParameters } from '../configuration/secret-parameters.ts';
+import { withSecretsOf } from './present-secrets.ts';
 
 /** Maximum number of requests. Each returns a whole configuration and the changes that followed it. */
 const MAX_REQUESTS = 50;
@@ -21,4 +27,20 @@ export async function earlierSecrets(client: ControlClient, newest: number): Pro
     }
   }
   return secrets;
+}
+
+/** Refuses a change that would undo a rotation, as far as the history shows. @throws HoldfastError SECRET_REPLACED */
+export async function refuseReplacedSecrets(
+  client: ControlClient,
+  before: Configuration,
+  after: Configuration,
+): Promise<void> {
+  const isSecret = await secretParameters(client, before);
+  const { configuration, kept } = withSecretsOf(before, after, isSecret);
+  if (kept.length === 0) return;
+  const staying = secretValuesOf(configuration, isSecret);
+  const arriving = [...secretValuesOf(after, isSecret)].filter((each) => !staying.has(each));
+  const earlier = await earlierSecrets(client, (await client.configuration()).counter);
+  if (arriving.some((each) => earlier.has(each)))
+    throw new HoldfastError('SECRET_REPLACED', { names: kept.join(', ') });
 }

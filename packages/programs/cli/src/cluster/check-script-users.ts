@@ -35,6 +35,9 @@ export function checkScriptUsers(
         `from ${VERSION} on, the ready_command of ${id} runs as ${user} instead of root, and ${id} fails if it cannot`,
         `try the command as ${user}; if it needs root, set ready_user=root`,
       );
+    const isRootCheck = (isUnit || user === 'root') && value('ready_command') && !value('ready_user');
+    if (isRootCheck || (type === 'pool' && value('check') === 'command'))
+      add(`from ${VERSION} on, ${id} fails if root would run a check that another user can replace`, PROTECT);
     const hasScript = params.some(({ pairs }) =>
       pairs.some(({ name = '' }) => /^(command$|notify)/.test(name)),
     );

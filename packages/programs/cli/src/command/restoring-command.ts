@@ -1,7 +1,17 @@
 import { type CommitOptions, endedMaintenance } from '@holdfast/admin';
 import { type Configuration, HoldfastError } from '@holdfast/model';
+import { Flags } from '@oclif/core';
 import { confirm, isTerminal } from './confirmation.ts';
 import { type ChangeFlags, EditCommand } from './edit-command.ts';
+
+export const OLD_SECRETS_FLAG = Flags.boolean({
+  description: 'Also restore passwords and other secrets that have been replaced',
+  default: false,
+});
+
+export function keptSecretsNote(kept: readonly string[]): string {
+  return `note: the present secrets are kept in ${kept.join(', ')}; to restore the old ones, add --old-secrets`;
+}
 
 /** A command that writes objects as they were saved earlier, and may so end a maintenance or standby by accident. */
 export abstract class RestoringCommand extends EditCommand {

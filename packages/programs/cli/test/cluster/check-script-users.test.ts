@@ -17,7 +17,9 @@ alert chat slack to https://hooks.example.com/x`);
 test('the scripts that an upgrade may stop are named until the last node is upgraded', () => {
   expect(checkScriptUsers(configuration, ['0.14.0', '0.13.0']).map(({ text }) => text)).toEqual([
     expect.stringContaining('of affected runs as app'),
+    expect.stringContaining('as-root fails if root would run'),
     expect.stringContaining('of unit runs as the user of its unit'),
+    expect.stringContaining('unit fails if root would run'),
     expect.stringContaining('check ignores a root script'),
     expect.stringContaining('the alert program fails'),
   ]);

@@ -1,9 +1,12 @@
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { HistoryEvent } from '@holdfast/client';
 import { printConfiguration, readConfiguration } from '@holdfast/formats';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { readTime } from '../../../../libraries/admin/src/history/read-time.ts';
 import { ConfigureDiff } from '../../src/commands/configure/diff.ts';
 import { Configure } from '../../src/commands/configure/index.ts';
+import { ConfigureLoad } from '../../src/commands/configure/load.ts';
 import { ConfigureRestore } from '../../src/commands/configure/restore.ts';
 import { History } from '../../src/commands/history/index.ts';
 import { HistoryShow } from '../../src/commands/history/show.ts';
@@ -109,6 +112,29 @@ test('a restore keeps the present secrets, unless the old ones are asked for', a
   expect(out).not.toMatch(/tulip|orchid/);
   expect((await run(ConfigureRestore, '0 --old-secrets')).out).not.toContain('note:');
   expect(printed()).toBe(printConfiguration(old));
+});
+
+test('loading a backup undoes no rotation unless that is asked for, but may bring a new secret', async () => {
+  const statement = (secret: string) => `primitive db ocf:x:db params password=${secret}`;
+  const load = (secret: string, flags = '') => {
+    const file = join(dirname(server.socket), 'backup.crm');
+    writeFileSync(file, statement(secret));
+    return run(ConfigureLoad, `replace ${file} ${flags}`.trim());
+  };
+  const printed = () => printConfiguration(server.state.configuration);
+  await load('tulip');
+  server.version = { base: server.state, changes: [] };
+  await load('orchid');
+  expect(await load('tulip')).toMatchObject({ code: 107 });
+  expect((await load('tulip', '--exact')).out).toMatch(/note: .*password of db/);
+  expect(printed()).toContain('orchid');
+  for (const [secret, flags] of [
+    ['tulip', '--old-secrets'],
+    ['crocus', ''],
+  ] as const) {
+    await load(secret, flags);
+    expect(printed()).toContain(secret);
+  }
 });
 
 test('a restore removes the first attribute of a node even if the history no longer lists the version', async () => {

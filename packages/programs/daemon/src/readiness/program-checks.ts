@@ -6,6 +6,7 @@ import {
   environmentFilesOf,
   type UnitProperties,
 } from '@holdfast/executor';
+import { unsafeForRoot } from '@holdfast/executor/host';
 import { errorLineIn, isStorage, OCF, OP_STATUS, quoteForShell } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner } from '@holdfast/ports';
@@ -53,6 +54,8 @@ export async function checkByCommand(
   storage: AbsentStorage,
   { runner }: CheckRunners,
 ): Promise<CheckResult> {
+  const unsafe = await unsafeForRoot(test.command ?? '');
+  if (unsafe) return unchecked(unsafe);
   const environment = { HOLDFAST_RESOURCE: id, HOLDFAST_TEST_COMMAND: test.command ?? '' };
   const { problem, line, output } = await run(
     runner,

@@ -32,6 +32,12 @@ export const CATALOGUE = {
     action: '',
     exitCode: EXIT.configuration,
   },
+  SECRET_REPLACED: {
+    what: 'the file has a secret that has been replaced since: {names}',
+    why: 'loading it would undo a rotation, so nothing was changed',
+    action: 'add --exact to keep the present secrets, or --old-secrets to load those of the file',
+    exitCode: EXIT.unsafe,
+  },
   SECRET_MASKED: {
     what: '{id}: {name} contains the placeholder of a hidden secret',
     why: 'it would replace the real value, so nothing was applied',

@@ -42,10 +42,18 @@ const RECIPIENT_KEY = /^[\w-]{16,}$/;
 /** The only part of a drill's record that may be a command or a URL. */
 const DRILL_PROBE = /(?<="probe":")(?:[^"\\]|\\.)*/;
 
+/** The fields in which people write sentences. */
+export const PROSE_FIELDS: ReadonlySet<string> = new Set(['description', 'comments']);
+/** A word as sentences have it: `shop's`, `PostgreSQL`, `web-1`, `v2`. */
+const WORD =
+  /^[("']?(?:\p{Lu}?\p{Ll}{1,16}\p{Lu}{0,3}|\p{Lu}{1,8}s?|\p{L}{0,3}\d{1,4}|[&#-]?)(?:[-'’](?:\p{L}\p{Ll}{0,12}|\d{1,2})){0,3}[)"']?[.,:;!?]?$/u;
+const MENTIONS_SECRET = /passw|passphrase|secret|token|credential|login|\b(?:passe?|keys?|pwd?|pin|auth)\b/i;
+
 /** Replaces everything in a named value that is not known to be harmless. */
 export function keepHarmlessParts(name: string, value: string, search: SecretSearch): string {
   if (name === RUNNING_DRILL || name.startsWith(DRILL_CALENDAR_PREFIX))
     return value.replace(DRILL_PROBE, (probe) => (isPlain(probe) ? probe : search.replace(probe)));
+  if (PROSE_FIELDS.has(name)) return hideFrom(proseLength(value), value, search);
   if (search.isSecret(name) || parseSecretReference(value) || isDefinedByCluster(name))
     return replaceInValue(name, value, search);
   if (name === ENVIRONMENT_PARAMETER) return keepVariableNames(value, search);
@@ -89,6 +97,13 @@ function harmlessLength(name: string, value: string, search: SecretSearch): numb
     if (!isHarmless || search.isSecret(key) || DOUBTFUL_NAME.test(key)) return index + key.length + 1;
   }
   return value.length;
+}
+
+/** A password may look like a word, so nothing is shown of a text that speaks of one. */
+function proseLength(text: string): number {
+  if (MENTIONS_SECRET.test(text)) return 0;
+  const doubtful = [...text.matchAll(/\S+/g)].find(([word]) => !WORD.test(word) && !IPV4_ADDRESS.test(word));
+  return doubtful?.index ?? text.length;
 }
 
 /** Returns whether a value is one name, number, path or address. */

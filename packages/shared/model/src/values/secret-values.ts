@@ -1,4 +1,4 @@
-import { keepHarmlessParts } from './harmless-parts.ts';
+import { keepHarmlessParts, PROSE_FIELDS } from './harmless-parts.ts';
 import { objectsIn } from './objects-in.ts';
 import { quoteForShell } from './quote-for-shell.ts';
 import { isSecretName, type SecretTest } from './secret-names.ts';
@@ -206,11 +206,12 @@ function replaceInData(
   const inner = own.name === 'alert' && own.children ? { ...search, isAlert: true } : search;
   // A rule's operand is treated like the attribute that it is compared with, so that the two stay equal.
   const valueName = own.name ?? own.attribute ?? element;
-  const replace = (key: string, value: unknown) => {
+  const replace = (key: string, value: unknown): unknown => {
+    if (PROSE_FIELDS.has(key) && Array.isArray(value)) return value.map((each) => replace(key, each));
     if (typeof value !== 'string')
       return replaceInData(value, inner, inValue, key === 'attributes' ? own.name : undefined);
     if (key === 'value' && typeof valueName === 'string') return inValue(valueName, value, inner);
-    if (CONTAINER_VALUES.has(key)) return inValue(key, value, inner);
+    if (CONTAINER_VALUES.has(key) || PROSE_FIELDS.has(key)) return inValue(key, value, inner);
     return replaceInValue(STRUCTURE.has(key) ? '' : key, value, inner);
   };
   return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, replace(key, value)]));

@@ -1,4 +1,11 @@
-import { type EditResult, readInput } from '@holdfast/admin';
+import {
+  type CommitOptions,
+  type EditResult,
+  readInput,
+  refuseReplacedSecrets,
+  secretParameters,
+  withSecretsOf,
+} from '@holdfast/admin';
 import {
   type ConfigurationDraft,
   preserveRuntimeRecords,
@@ -9,7 +16,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../../command/confirmation.ts';
 import type { ChangeFlags } from '../../command/edit-command.ts';
-import { RestoringCommand } from '../../command/restoring-command.ts';
+import { keptSecretsNote, OLD_SECRETS_FLAG, RestoringCommand } from '../../command/restoring-command.ts';
 
 /** The load methods. As in crmsh, `push` is like `replace` but keeps options that the file does not set. */
 const METHODS = ['update', 'replace', 'push'];
@@ -35,9 +42,11 @@ export class ConfigureLoad extends RestoringCommand {
       default: false,
     }),
     exact: Flags.boolean({
-      description: 'Do not add "meta send" to webhook and mail alerts, as when restoring a backup',
+      description:
+        'Restore a backup: keep the present secrets, and do not add "meta send" to webhook and mail alerts',
       default: false,
     }),
+    'old-secrets': OLD_SECRETS_FLAG,
   };
   static override args = {
     method: Args.string({
@@ -59,22 +68,36 @@ export class ConfigureLoad extends RestoringCommand {
     const statements = readStatements(text, { source: file });
     const isReplace = method !== 'update';
     if (isReplace && statements.length === 0 && file !== NULL_DEVICE) await this.#confirmEmpty(flags, file);
-    return this.change(
-      flags,
-      (draft) =>
-        preserveRuntimeRecords(draft, () => {
-          if (flags.exact) draft.keepExact();
-          const ids = idsOf(draft, flags['keep-nodes']);
-          if (isReplace) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
-          else draft.update(statements);
-        }),
-      {
-        done: `loaded ${file}`,
-        goal: {
-          resources: isReplace ? 'all' : statements.flatMap(({ statement }) => statementId(statement) ?? []),
-        },
+    const keepsSecrets = flags.exact && !flags['old-secrets'] && !this.fileOf(flags);
+    const present = keepsSecrets && (await this.baseConfiguration(flags)).configuration;
+    const isSecret = present && (await secretParameters(this.client(flags), present));
+    const edit = (draft: ConfigurationDraft): void => {
+      preserveRuntimeRecords(draft, () => {
+        if (flags.exact) draft.keepExact();
+        const ids = idsOf(draft, flags['keep-nodes']);
+        if (isReplace) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
+        else draft.update(statements);
+      });
+      if (!present || !isSecret) return;
+      const { configuration, kept } = withSecretsOf(present, draft.configuration(), isSecret);
+      if (kept.length === 0) return;
+      draft.resetTo(configuration);
+      this.printLines(keptSecretsNote(kept));
+    };
+    const resources = isReplace ? 'all' : statements.flatMap(({ statement }) => statementId(statement) ?? []);
+    return this.change(flags, edit, { done: `loaded ${file}`, goal: { resources } });
+  }
+
+  protected override commitOptions(flags: ChangeFlags & { readonly 'old-secrets'?: boolean }): CommitOptions {
+    const { review, ...options } = super.commitOptions(flags);
+    if (!review) return options;
+    return {
+      ...options,
+      review: async (before, after) => {
+        if (!flags['old-secrets']) await refuseReplacedSecrets(this.client(flags), before, after);
+        await review(before, after);
       },
-    );
+    };
   }
 
   /** Requires confirmation for empty input, which usually comes from a failed command and is not intended. */

@@ -15,8 +15,8 @@ import {
   keptRecordNotes,
   withRecordsOf,
 } from '@holdfast/model';
-import { Args, Flags } from '@oclif/core';
-import { RestoringCommand } from '../../command/restoring-command.ts';
+import { Args } from '@oclif/core';
+import { keptSecretsNote, OLD_SECRETS_FLAG, RestoringCommand } from '../../command/restoring-command.ts';
 
 export class ConfigureRestore extends RestoringCommand {
   static override summary = 'Restore an earlier version of the configuration, as one transaction.';
@@ -33,10 +33,7 @@ export class ConfigureRestore extends RestoringCommand {
     version: Args.string({ description: 'Version number from "configure versions"', required: true }),
   };
   static override flags = {
-    'old-secrets': Flags.boolean({
-      description: 'Restore the passwords and other secrets of that version too',
-      default: false,
-    }),
+    'old-secrets': OLD_SECRETS_FLAG,
   };
 
   override async run(): Promise<EditResult> {
@@ -55,10 +52,7 @@ export class ConfigureRestore extends RestoringCommand {
     const wanted = withProtectionOf(now, withRecordsOf(now, restored));
     this.printLines(...configurationDifference(now, wanted, isSecret));
     this.printLines(...keptRecordNotes(restored, wanted).map((note) => `note: ${note}`));
-    if (kept.length > 0)
-      this.printLines(
-        `note: the present secrets are kept in ${kept.join(', ')}; to restore the old ones, add --old-secrets`,
-      );
+    if (kept.length > 0) this.printLines(keptSecretsNote(kept));
     const change = diffConfigurations(now, wanted);
     if (!flags['dry-run'] && change.operations.length > 0)
       this.printPreview(await planChange(client, changeToJson(change)));
