@@ -19,7 +19,7 @@ import {
 import { DrillActions } from './drill-actions.ts';
 import { dueNow, nextTime } from './drill-calendar.ts';
 import { type CalendarRecord, drillRecords, withCalendar, withRunning } from './drill-records.ts';
-import { DrillRun, reportOf, restorePlacement } from './drill-run.ts';
+import { DrillRun, reportOf, restorePlacement, summaryOf } from './drill-run.ts';
 import { countProcesses, killService } from './kill-service.ts';
 import type { OutOfBandRunner } from './out-of-band-runner.ts';
 import { prepareDrill } from './prepare-drill.ts';
@@ -108,22 +108,13 @@ export class DrillCoordinator {
     const { running, calendar } = this.#records;
     const planned = [...calendar].flatMap(([name, entry]) => plannedDrill(name, entry) ?? []);
     if (!running) return { running: null, planned };
-    const { id, resource, kind, probe, by, runner, beganAtMs } = running;
+    const { id, runner } = running;
     const phase = await this.#request(runner, { kind: 'phase', id }).catch(() => null);
     const description =
       typeof phase === 'string'
         ? phase
         : `${runner} is not responding: another node will restore the previous state`;
-    const about = {
-      id,
-      resource,
-      kind,
-      probe: shownProbe(probe),
-      by: `${by.user}@${by.host}`,
-      runner,
-      beganAtMs,
-    };
-    return { running: { ...about, phase: description }, planned };
+    return { running: { ...summaryOf(running), phase: description }, planned };
   }
 
   /** Handles a drill request from another node. */

@@ -262,22 +262,25 @@ async function waitForIdle(
   return status;
 }
 
+/** Returns what a reader is told of a drill, whether or not it has finished. */
+export function summaryOf({ id, resource, kind, probe, by, runner, beganAtMs }: DrillRecord) {
+  return { id, resource, kind, probe: shownProbe(probe), by: `${by.user}@${by.host}`, runner, beganAtMs };
+}
+
 /** Builds the report of a drill that has finished or was refused. */
 export function reportOf(
-  { id, resource, kind, probe, by, runner, beganAtMs, forecast }: DrillRecord,
+  record: DrillRecord,
   result: Outcome & Partial<Pick<DrillReport, 'silences' | 'differences'>>,
 ): DrillReport {
-  const known = {
-    id,
-    resource,
-    kind,
-    probe: shownProbe(probe),
-    by: `${by.user}@${by.host}`,
-    runner,
-    beganAtMs,
+  const { beganAtMs, forecast } = record;
+  return {
+    ...summaryOf(record),
     forecast,
+    tookMs: Date.now() - beganAtMs,
+    silences: [],
+    differences: [],
+    ...result,
   };
-  return { ...known, tookMs: Date.now() - beganAtMs, silences: [], differences: [], ...result };
 }
 
 function constraintOptions(
