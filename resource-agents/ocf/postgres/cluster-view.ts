@@ -3,7 +3,7 @@ import { resourceIdOf } from '@holdfast/model';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { neverPromotedOf } from '../../shared/database/never-promoted.ts';
 import { type Peers, readPeers } from '../../shared/database/peers.ts';
-import { versionOf } from '../../shared/database/server-programs.ts';
+import { homeOf, identityOf, versionOf } from '../../shared/database/server-programs.ts';
 import { readDuty } from './archive-duty.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
@@ -71,6 +71,8 @@ export interface ClusterView {
   /** The report of the primary, if it is on another node and is the one that the cluster promoted, with its data. */
   readonly primary: replication.CopyReport | undefined;
   readonly peers: Peers;
+  /** The home directory of the server's user. It is looked up only if a peer offers TLS. */
+  readonly home?: string | undefined;
 }
 
 /** Reads the replication record and all reports. @throws AgentError if the cluster is unavailable */
@@ -87,7 +89,9 @@ export async function readClusterView(context: Context): Promise<ClusterView> {
   // The report of a running primary may be older than the position that it has recorded, which it checks itself.
   const shared = record && { ...record, alone: {} };
   const primary = reports.find((each) => each.role === 'primary' && isRecordedPrimary(shared, each));
-  return { board, node, record, own: all.find((each) => each.node === node), reports, primary, peers };
+  const { uid } = [...peers.values()].some(({ tls }) => tls) ? await identityOf(context) : {};
+  const home = uid === undefined ? undefined : await homeOf(context, uid);
+  return { board, node, record, own: all.find((each) => each.node === node), reports, primary, peers, home };
 }
 
 /** Takes over the record that a deleted resource has left for the local database, if there is one. */
@@ -226,7 +230,7 @@ export function nodeOfStandby(context: Context, name: string): string | undefine
 /** Builds the connection string for another node, from its reported address or else the local port. */
 export function connectionTo(
   context: Context,
-  { node: own, reports, peers }: ClusterView,
+  { node: own, reports, peers, home }: ClusterView,
   node: string,
 ): string {
   const { replication_user: user, conninfo } = context.parameters;
@@ -240,6 +244,12 @@ export function connectionTo(
     application_name: standbyName(context, own),
     ...KEEPALIVES,
     ...(tls && DEMANDS[tls]),
+    // These are the defaults. A server that was started by hand may have root's HOME, which it must not even search.
+    ...(tls &&
+      home && {
+        sslcert: `${home}/.postgresql/postgresql.crt`,
+        sslkey: `${home}/.postgresql/postgresql.key`,
+      }),
   };
   const quoted = Object.entries(keywords).map(
     ([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { parseSharedSetting, resourceIdOf, sharedEntriesIn, sharedSettingsIn } from '@holdfast/model';
 import { admittedAddresses, rememberedPeers } from '../../shared/database/peers.ts';
+import { homeOf } from '../../shared/database/server-programs.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { writeRunFile } from '../../shared/processes/run-files.ts';
 import { postmasterPid, signalAll } from '../../shared/processes/server-processes.ts';
@@ -25,9 +26,6 @@ const AGENT_RULE =
   /^(local all ".*" peer|host (replication|postgres) ".*" \S+ scram-sha-256|host all ".*" all reject)$/;
 const RULE_ERROR = `select line_number || ' ' || coalesce(error, 'invalid rule') from pg_hba_file_rules
   where error is not null or type is null order by line_number limit 1`;
-
-/** A cache: the monitors of one process need not look the home directory up again. */
-const homes = new Map<number, string>();
 
 /**
  * Brings the files up to date, and reloads a running server. What is refused appears in `sharedWarnings`.
@@ -206,10 +204,8 @@ async function passwordSection(
   context: Context,
   owner: { uid: number; gid: number },
 ): Promise<ManagedSection> {
-  const home =
-    homes.get(owner.uid) ?? (await context.runChecked('getent', ['passwd', `${owner.uid}`])).split(':')[5];
+  const home = await homeOf(context, owner.uid);
   if (!home) throw new AgentError(`the user ${owner.uid} has no home directory for .pgpass`);
-  homes.set(owner.uid, home);
   return new ManagedSection(join(home, '.pgpass'), {
     resource: resourceIdOf(context.instance),
     place: 'first',

@@ -134,3 +134,13 @@ function namesIn(directory: string): string[] {
     return [];
   }
 }
+
+/** A cache: the monitors of one process need not look a home directory up again. */
+const homes = new Map<number, string>();
+
+/** Returns the home directory of a user, or undefined if it has none. */
+export async function homeOf(context: ServerContext, uid: number): Promise<string | undefined> {
+  const home = homes.get(uid) ?? (await context.run('getent', ['passwd', `${uid}`])).stdout.split(':')[5];
+  if (home) homes.set(uid, home);
+  return home || undefined;
+}

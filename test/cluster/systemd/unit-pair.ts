@@ -61,7 +61,11 @@ export class UnitPair extends SystemdCluster {
   /** Stops and deletes the group. */
   async unmanage(): Promise<void> {
     await this.#bootAll();
-    const { resources } = await this.status();
+    // A node that has just booted knows no resources until it has the leader's status.
+    const { resources } = await until('the status', 60_000, async () => {
+      const status = await this.status();
+      return status.ageMs !== null && status;
+    });
     const ids = resources.flatMap(({ id }) => (id === 'power' ? [] : id));
     if (ids.length === 0) return;
     await this.machine('m1').type(
