@@ -221,13 +221,14 @@ function readinessProblem(context: Context): Promise<string | undefined> {
   const timeoutMs = Math.max(1, Math.min(context.parameters.ready_timeout, context.remainingMs));
   const { user, ready_user = user } = context.parameters;
   return serviceProblem(context.parameters, timeoutMs, async (file, args, env) => {
-    const isRoot = context.parameters.ready_user === undefined && (user ?? 'root') === 'root';
+    const identity = await identityOf(ready_user);
+    const isRoot = context.parameters.ready_user === undefined && identity.uid === undefined;
     const unsafe = isRoot && (await unsafeCheck(context.parameters));
     if (unsafe) return unsafe;
     const { code, stderr } = await context.run(file, args, {
       timeoutMs,
       env,
-      ...(await identityOf(ready_user)),
+      ...identity,
     });
     // A check that lacks a permission seldom says whose.
     return {

@@ -22,6 +22,13 @@ const SPELLINGS = [
   ],
   ['description', 'IPMI of m1 at 192.0.2.1: S!', 'IPMI of m1 at ******'],
   ['description', 'sesame is the password, or S!', '******'],
+  [
+    'description',
+    'HAProxy, WordPress and iSCSI of node01 for the key-value store 15.4 S!',
+    'HAProxy, WordPress and iSCSI of node01 for the key-value store 15.4 ******',
+  ],
+  ['description', 'SNMP community is tigerlily S!', '******'],
+  ['description', 'Zugang: Sonnenblume S!', '******'],
   ['comments', 'ask for S!', 'ask for ******'],
   ['vault', 'S!', '******'],
   ['masterauth', 'S!', '******'],
@@ -166,4 +173,11 @@ test.each([
       expect(harmlessValue(name, value)).toContain('******');
       secretsToSearchFor({ name, value });
     }
+});
+
+test('the ordinary words of a hidden description are not masked in a log', () => {
+  const redact = textRedactor(
+    secretsToSearchFor({ description: 'Second auth node, with the key for backups' }),
+  );
+  expect(redact('waiting for node m1')).toBe('waiting for node m1');
 });

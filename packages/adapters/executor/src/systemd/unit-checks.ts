@@ -29,7 +29,7 @@ export async function unansweredCheck({
   const problem = await serviceProblem(run.attributes, timeoutMs, async (shell, words, env) => {
     const { ready_user: User } = run.attributes;
     const owner = User === undefined ? (await session.read(name)).unit : { User, Group: '' };
-    const isRoot = User === undefined && ['', 'root'].includes(owner.User);
+    const isRoot = User === undefined && ['', 'root', '0'].includes(owner.User);
     const unsafe = isRoot && (await unsafeCheck(run.attributes));
     if (unsafe) return unsafe;
     const [file = shell, ...args] = asUserOf(owner, [shell, ...words]);

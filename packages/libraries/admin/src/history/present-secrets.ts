@@ -1,6 +1,7 @@
 import {
   type AttributeBlock,
   type Configuration,
+  differInSecretsOnly,
   type RawElement,
   type Resource,
   resourceParts,
@@ -18,8 +19,8 @@ const VARIABLE = /(?<!\S)([^\s=]+)=(\S+)/g;
 const URL_PASSWORD = /(:\/\/[^\s/@:]*:)([^\s/]+)(@[^\s/:]*)/g;
 
 /**
- * Returns an earlier configuration with the present secrets of the resources and alerts that still exist, so that its
- * restore does not undo a rotation. `kept` names the values that therefore differ from the earlier ones.
+ * Returns an earlier configuration with the present secrets of the cluster, and of the resources and alerts that still
+ * exist, so that its restore does not undo a rotation. `kept` names the values that therefore differ from the earlier ones.
  */
 export function withSecretsOf(
   present: Configuration,
@@ -32,6 +33,7 @@ export function withSecretsOf(
     resources: earlier.resources.map((each) => keeper.resource(each)),
     templates: earlier.templates.map((each) => keeper.resource(each)),
     alerts: earlier.alerts.map((each) => keeper.alert(each)),
+    options: keeper.options(earlier.options, present.options),
   };
   return { configuration, kept: [...keeper.kept] };
 }
@@ -59,6 +61,19 @@ class SecretKeeper {
       ...('members' in old && { members: old.members.map((each) => this.resource(each)) }),
       ...('child' in old && old.child && { child: this.resource(old.child) }),
     };
+  }
+
+  /** A secret that was set later is not added, because the option that needs it goes with the restore. */
+  options(old: readonly AttributeBlock[], now: readonly AttributeBlock[]): AttributeBlock[] {
+    const present = new Map(now.flatMap(({ pairs }) => pairs.map(({ name, value }) => [name, value])));
+    return old.map((block) => ({
+      ...block,
+      pairs: block.pairs.map((pair) => {
+        const { name = '', value } = pair;
+        const kept = this.#isSecret(name) ? present.get(name) : undefined;
+        return value && kept ? { ...pair, value: this.#value('the cluster', name, value, kept) } : pair;
+      }),
+    }));
   }
 
   alert(old: RawElement): RawElement {
@@ -109,7 +124,8 @@ class SecretKeeper {
   }
 
   #value(owner: string, name: string, old: string, now: string): string {
-    const value = this.#isSecret(name) ? now : withUrlPasswordsOf(now, this.#withVariablesOf(now, old));
+    const isRotated = this.#isSecret(name) || differInSecretsOnly(name, [old, now], this.#isSecret);
+    const value = isRotated ? now : withUrlPasswordsOf(now, this.#withVariablesOf(now, old));
     if (value !== old) this.kept.add(`${name} of ${owner}`);
     return value;
   }

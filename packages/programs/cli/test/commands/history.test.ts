@@ -114,6 +114,24 @@ test('a restore keeps the present secrets, unless the old ones are asked for', a
   expect(printed()).toBe(printConfiguration(old));
 });
 
+test.each([
+  'property witness-object-secret=S!',
+  'primitive app ocf:x:app params command="/bin/app --password S!"',
+  'primitive app ocf:x:app params ready_command="mysqladmin -pS! ping"',
+  'primitive app ocf:x:app params ready_http="http://127.0.0.1/h?token=S!"',
+])('loading a backup keeps the present secret of %s', async (statement) => {
+  const file = join(dirname(server.socket), 'backup.crm');
+  for (const secret of ['tulip', 'orchid']) {
+    if (secret === 'orchid') server.version = { base: server.state, changes: [] };
+    writeFileSync(file, statement.replace('S!', secret));
+    await run(ConfigureLoad, file);
+  }
+  writeFileSync(file, statement.replace('S!', 'tulip'));
+  expect(await run(ConfigureLoad, file)).toMatchObject({ code: 107 });
+  await run(ConfigureLoad, `${file} --exact`);
+  expect(printConfiguration(server.state.configuration)).toContain('orchid');
+});
+
 test('loading a backup undoes no rotation unless that is asked for, but may bring a new secret', async () => {
   const statement = (secret: string) => `primitive db ocf:x:db params password=${secret}`;
   const load = (secret: string, flags = '') => {

@@ -44,10 +44,13 @@ const DRILL_PROBE = /(?<="probe":")(?:[^"\\]|\\.)*/;
 
 /** The fields in which people write sentences. */
 export const PROSE_FIELDS: ReadonlySet<string> = new Set(['description', 'comments']);
-/** A word as sentences have it: `shop's`, `PostgreSQL`, `web-1`, `v2`. */
+/** A word as sentences have it, without its punctuation: `shop's`, `HAProxy`, `web-1`, `v2`, `15.4`. */
 const WORD =
-  /^[("']?(?:\p{Lu}?\p{Ll}{1,16}\p{Lu}{0,3}|\p{Lu}{1,8}s?|\p{L}{0,3}\d{1,4}|[&#-]?)(?:[-'’](?:\p{L}\p{Ll}{0,12}|\d{1,2})){0,3}[)"']?[.,:;!?]?$/u;
-const MENTIONS_SECRET = /passw|passphrase|secret|token|credential|login|\b(?:passe?|keys?|pwd?|pin|auth)\b/i;
+  /^(?:(?:\p{Lu}{0,6}[\p{Ll}\p{Lo}]{0,20}){1,2}\p{Lu}{0,5}s?|\p{L}{0,4}\d{1,2}|[\d.]{1,5}|[&#-])(?:[-'’](?:\p{L}\p{Ll}{0,12}|\d{1,2})){0,2}$/u;
+const PUNCTUATION = /^[("']|[)"']?[.,;!?]?$/g;
+const MAX_WORD_LENGTH = 40;
+const MENTIONS_SECRET =
+  /passw|passphrase|kennwort|contrase|secret|token|cred(?:s\b|ential)|login|community|\b(?:passe?|keys?(?!-)|ps?wd?|psk|pin|auth|senha)\b/i;
 
 /** Replaces everything in a named value that is not known to be harmless. */
 export function keepHarmlessParts(name: string, value: string, search: SecretSearch): string {
@@ -102,7 +105,10 @@ function harmlessLength(name: string, value: string, search: SecretSearch): numb
 /** A password may look like a word, so nothing is shown of a text that speaks of one. */
 function proseLength(text: string): number {
   if (MENTIONS_SECRET.test(text)) return 0;
-  const doubtful = [...text.matchAll(/\S+/g)].find(([word]) => !WORD.test(word) && !IPV4_ADDRESS.test(word));
+  // A word with a colon is a label, and so no word. What follows it may be anything.
+  const isHarmless = (word: string) =>
+    word.length <= MAX_WORD_LENGTH && (WORD.test(word) || IPV4_ADDRESS.test(word));
+  const doubtful = [...text.matchAll(/\S+/g)].find(([word]) => !isHarmless(word.replace(PUNCTUATION, '')));
   return doubtful?.index ?? text.length;
 }
 

@@ -4,7 +4,7 @@ import { quoteForShell } from './quote-for-shell.ts';
 import { isSecretName, type SecretTest } from './secret-names.ts';
 import { replaceInText, replaceInValue, type SecretSearch } from './secret-parts.ts';
 import { ENVIRONMENT_PARAMETER } from './secret-references.ts';
-import { suspectWords } from './suspect-words.ts';
+import { introducedWords, suspectWords, unusualWords } from './suspect-words.ts';
 
 /*
  * Every output hides secrets with these functions. Values that leave the operator's own terminal pass `harmlessData` or
@@ -69,6 +69,19 @@ export function redactValue(name: string, value: string, isSecret: SecretTest): 
   return replaceInValue(name, value, hiding(isSecret, HIDDEN_VALUE));
 }
 
+/** Returns whether two values of a parameter differ in nothing but their secrets, as after a rotation. */
+export function differInSecretsOnly(
+  name: string,
+  values: readonly [string, string],
+  isSecret: SecretTest,
+): boolean {
+  const [one, other] = values.map((value) => {
+    const redacted = redactValue(name, value, isSecret);
+    return introducedWords(redacted).reduce((text, word) => text.replaceAll(word, HIDDEN_VALUE), redacted);
+  });
+  return one === other;
+}
+
 /** Returns the parts that `harmlessData` hides. */
 export function hiddenPartsOf(data: unknown, isSecret: SecretTest = isSecretName): string[] {
   return replacedIn(data, isSecret, keepHarmlessParts);
@@ -76,7 +89,16 @@ export function hiddenPartsOf(data: unknown, isSecret: SecretTest = isSecretName
 
 /** Returns what must be masked where a message repeats it: the recognized secrets, and what else may be one. */
 export function secretValuesOf(data: unknown, isSecret: SecretTest = isSecretName): Set<string> {
-  const suspects = hiddenPartsOf(data, isSecret).flatMap(suspectWords);
+  const suspects: string[] = [];
+  replaceInData(data, hiding(isSecret, HIDDEN_VALUE), (name, value, search) => {
+    // In a sentence, the word after `key` or `auth` is an ordinary one.
+    const wordsIn = PROSE_FIELDS.has(name) ? unusualWords : suspectWords;
+    const replace = (part: string) => {
+      suspects.push(...wordsIn(part));
+      return part;
+    };
+    return keepHarmlessParts(name, value, { ...search, replace });
+  });
   return new Set([...replacedIn(data, isSecret, replaceInValue), ...suspects]);
 }
 

@@ -11,13 +11,25 @@ const MIN_LENGTH = 8;
  * secrets. Masking its other words, such as `production` or `8080`, would make every log unreadable.
  */
 export function suspectWords(part: string): string[] {
-  const introduced = [...part.matchAll(INTRODUCED)].flatMap(([, word = '']) =>
+  return [
+    ...(part.length >= MIN_LENGTH && /\S\s+\S/.test(part) ? [part] : []),
+    ...introducedWords(part),
+    ...unusualWords(part),
+  ];
+}
+
+/** Returns the words that follow what usually introduces a password, such as `-p`. */
+export function introducedWords(text: string): string[] {
+  return [...text.matchAll(INTRODUCED)].flatMap(([, word = '']) =>
     /^([/$]|\d{1,5}$)/.test(word) ? [] : word,
   );
-  const unusual = (part.match(WORD) ?? [])
+}
+
+/** Returns the words that look generated. */
+export function unusualWords(text: string): string[] {
+  return (text.match(WORD) ?? [])
     .flatMap((word) => (/^\/[^/]/.test(word) ? [] : word.split('/')))
     .filter(
       (word) => word.length >= MIN_LENGTH && !word.split(/[-_.]/).every((each) => NAME_PART.test(each)),
     );
-  return [...(part.length >= MIN_LENGTH && /\S\s+\S/.test(part) ? [part] : []), ...introduced, ...unusual];
 }
