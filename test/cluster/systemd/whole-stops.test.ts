@@ -27,7 +27,12 @@ const UNITS = {
   'inbox.service': service(),
   'duo.socket': '[Socket]\nListenStream=7003',
   'duo.service': service('Wants=duo.socket'),
-  'app.target': '[Unit]\nRequires=front.service\nWants=back.service host.service own.service lone.socket',
+  'app.target':
+    '[Unit]\nRequires=front.service\nWants=back.service host.service own.service lone.socket inner.target fails.service systemd-hostnamed.service',
+  'inner.target': '[Unit]\nWants=deep.service',
+  'deep.service': service(),
+  'fails.service': '[Service]\nType=oneshot\nExecStart=/bin/false',
+  'never-ready.service': service('', 'Type=notify\nTimeoutStartSec=infinity'),
   'front.service': service('Requires=back.service'),
   'back.service': service(),
   'host.service': service('', '[Install]\nWantedBy=multi-user.target'),
@@ -129,16 +134,19 @@ describe.skipIf(reason)('with default settings', { timeout: 600_000 }, () => {
     await expectUndisturbed();
   });
 
-  test('the services that only a target wants are guarded and monitored', async () => {
+  test('what only a target wants is guarded and moves with it, but may fail and leaves the host alone', async () => {
+    const units = ['front', 'back', 'deep'];
+    await pair.onBoth('systemctl start --no-block never-ready');
     await run(['systemd:app.target']);
-    for (const unit of ['front', 'back']) await guarded(unit);
-    await m2.type('systemctl start front back app.target');
-    expect(running(m2, 'front', 'back', 'host')).toEqual(['host']);
+    for (const unit of units) await guarded(unit);
+    await m2.type('systemctl start front back deep app.target && hostnamectl');
+    expect(running(m2, ...units, 'host')).toEqual(['host']);
+    await m1.type('systemctl restart deep');
+    await started(m1, ...units);
+    await m1.type('holdfast resource move service m2 --yes');
+    expect([running(m1, ...units), running(m2, ...units)]).toEqual([[], units]);
+    await pair.onBoth('systemctl stop never-ready');
     await expectUndisturbed();
-    await m1.type('systemctl kill --signal=SIGKILL front');
-    await until('the failure', 60_000, async () => (await pair.status()).failures.length > 0);
-    await until('the recovery', 60_000, () => [m1, m2].some((each) => running(each, 'front').length > 0));
-    await m1.type('holdfast resource cleanup');
   });
 
   test('a stop waits for other units, also under another class and if the unit refuses it', async () => {

@@ -42,7 +42,7 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
     prolongStop({ run, context });
     // The name of a script may be an alias of its unit, and the unit may be a wrapper.
     const reservedMs = Math.floor(context.timeoutMs() * (1 - SHARE_OF_SYSTEMD));
-    const tree = await sessionOf(context, systemctl, host, reservedMs).read(name).catch(asInterruption);
+    const tree = await sessionOf(context, systemctl, reservedMs).read(name).catch(asInterruption);
     // The script would report success for a start that a guard has skipped. A stop goes on, or it would cost the node.
     if (tree instanceof Interruption && operation === 'start')
       return { ...tree.report, exitReason: `systemd does not answer, so ${name} cannot get its permit` };
@@ -51,7 +51,7 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
     if (operation === 'stop') {
       permits.withdraw(names);
       if (tree instanceof Interruption) return runScript(context);
-      const session = sessionOf(context, systemctl, host);
+      const session = sessionOf(context, systemctl);
       return stopUnitFirst({ run, name, unitDirectory, session, context }, tree, runScript).catch((error) =>
         explained(run, context, asInterruption(error).report, session.obstacle),
       );
@@ -101,16 +101,11 @@ function explained(
 }
 
 /** @param reservedMs the end of the operation's timeout, which the session may not use */
-function sessionOf(
-  context: ProcedureContext,
-  file: string,
-  host: InvocationHost,
-  reservedMs = 0,
-): SystemctlSession {
+function sessionOf(context: ProcedureContext, file: string, reservedMs = 0): SystemctlSession {
   const remainingMs = () => Math.max(0, context.remainingMs() - reservedMs);
   const program = { file, env: SYSTEMCTL_ENVIRONMENT, maxOutputBytes: MAX_OUTPUT_BYTES };
   const execute = (args: readonly string[]) => context.check({ ...program, args, timeoutMs: remainingMs() });
-  return new SystemctlSession({ execute, remainingMs }, host.applied);
+  return new SystemctlSession({ execute, remainingMs });
 }
 
 function asInterruption(error: unknown): Interruption {

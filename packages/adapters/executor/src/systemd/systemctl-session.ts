@@ -4,7 +4,6 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { hasLoadedDropIn } from './drop-in.ts';
 import { isDown, readProperties, type SystemctlQuery, type UnitProperties } from './unit-properties.ts';
 import type { UnitTree } from './unit-verdict.ts';
-import { type UnitSource, withWantedParts } from './wanted-units.ts';
 import { isTimer, isWrapper, partNames } from './wrapper-unit.ts';
 
 export const SYSTEMCTL_ENVIRONMENT = { SYSTEMD_COLORS: '0', SYSTEMD_PAGER: '', LC_ALL: 'C' } as const;
@@ -41,12 +40,10 @@ export class SystemctlSession {
   /** What the operation was last waiting for, which explains a timeout. */
   obstacle: string | undefined;
   readonly #context: Context;
-  readonly #source: UnitSource;
   #pauseMs = FIRST_PAUSE_MS;
 
-  constructor(context: Context, configuration?: UnitSource['configuration']) {
+  constructor(context: Context) {
     this.#context = context;
-    this.#source = { show: (names) => this.show(names), configuration };
   }
 
   readonly query: SystemctlQuery = async (args) => (await this.request(args)).stdout;
@@ -64,15 +61,14 @@ export class SystemctlSession {
 
   /** Returns the present state of a unit and its parts, including those of a part that is a wrapper. */
   async read(name: string, { hasCommands = false } = {}): Promise<UnitTree> {
-    const [unit] = (await this.#showWithParts([name], [], hasCommands)) as [UnitProperties];
+    const [unit] = (await this.show([name], hasCommands)) as [UnitProperties];
     const parts: UnitProperties[] = [];
     const hasConnections = unit.Accept === 'yes' && isDown(unit);
     for (
       let unread = hasConnections ? await this.#connectionsOf(unit) : partNames(unit);
       unread.length > 0;
     ) {
-      const tree = [unit, ...parts].map((each) => each.name);
-      const shown = await this.#showWithParts(unread, tree, hasCommands);
+      const shown = await this.show(unread, hasCommands);
       // What a timer starts may be a resource of its own.
       if (isTimer(unit)) return { unit, parts: shown.filter((each) => !hasLoadedDropIn(each)) };
       parts.push(...shown);
@@ -103,17 +99,6 @@ export class SystemctlSession {
       if (units) return units;
       await this.#pauseAfterSilence(stderr);
     }
-  }
-
-  async #showWithParts(
-    names: readonly string[],
-    tree: readonly string[],
-    hasCommands: boolean,
-  ): Promise<UnitProperties[]> {
-    const units: UnitProperties[] = [];
-    for (const each of await this.show(names, hasCommands))
-      units.push((await withWantedParts(each, [...tree, ...names], this.#source)) ?? each);
-    return units;
   }
 
   /** Returns the services that a socket has started for single connections. `Triggers` forgets them at a reload. */

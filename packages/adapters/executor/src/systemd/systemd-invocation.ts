@@ -31,9 +31,19 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
     maxOutputBytes: MAX_OUTPUT_BYTES,
     exitCode: (code) => code,
     procedure: (context) => {
-      const session = new SystemctlSession(context, host.applied);
+      const session = new SystemctlSession(context);
       const permits = new UnitPermits(unitDirectory);
-      const operation = { run, name, unitDirectory, commandDirectory, permits, session, context };
+      const configuration = host.applied?.();
+      const operation = {
+        run,
+        name,
+        unitDirectory,
+        commandDirectory,
+        configuration,
+        permits,
+        session,
+        context,
+      };
       return perform(operation, operate, systemctl);
     },
   };

@@ -1,3 +1,4 @@
+import type { Configuration } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { ProcedureContext } from '../agents/invocation.ts';
 import type { SystemctlSession } from './systemctl-session.ts';
@@ -9,6 +10,7 @@ export interface UnitOperation {
   readonly name: string;
   readonly unitDirectory: string;
   readonly commandDirectory: string | undefined;
+  readonly configuration: Configuration | undefined;
   readonly permits: UnitPermits;
   readonly session: SystemctlSession;
   readonly context: ProcedureContext;

@@ -37,6 +37,7 @@ import {
   verdictOf,
   watchedProcessOf,
 } from './unit-verdict.ts';
+import { type WantedUnits, wantedUnits } from './wanted-units.ts';
 import { isActivator, isTimer } from './wrapper-unit.ts';
 
 /** The result of an operation, with what is needed to explain a failure. */
@@ -84,6 +85,7 @@ async function start(operation: UnitOperation): Promise<UnitOutcome> {
   // An alias gets a permit too, because a guard may have been written for it before the unit existed.
   operation.permits.set([name, ...own], 'cluster', true);
   operation.permits.set(dependentNames(tree), `for-${tree.unit.name}`, true);
+  await permitWanted(operation, tree, true);
   if (isControlled) {
     const [, ...written] = own;
     for (const part of written) writeDropIn(unitDirectory, part);
@@ -110,6 +112,17 @@ function dependentNames({ unit, parts }: UnitTree): string[] {
   return unitsIn(unit.TriggeredBy).filter(
     (each) => each.endsWith('.socket') && startedNames(unit).includes(each),
   );
+}
+
+/** Grants or revokes the permits of the units that a resource only wants, and returns those units. */
+async function permitWanted(
+  { session, permits, configuration }: UnitOperation,
+  tree: UnitTree,
+  isGranted: boolean,
+): Promise<WantedUnits> {
+  const wanted = await wantedUnits(unitsOf(tree), (names) => session.show(names), configuration);
+  permits.set(wanted.permitted, `for-${tree.unit.name}`, isGranted);
+  return wanted;
 }
 
 /** Makes the permits follow what a monitor has found. */
@@ -191,11 +204,12 @@ async function stop(operation: UnitOperation): Promise<UnitOutcome> {
   if (isRefusal(report) && isFinal) return outcomeOf(report);
   permits.withdraw([name, ...ownNames(tree)]);
   permits.set(dependentNames(tree), `for-${tree.unit.name}`, false);
+  const wanted = (await permitWanted(operation, tree, false)).own;
   let hasSignalled = false;
   const limit = new StopLimit(operation);
   const interrupted = new Set<string>();
   for (; ; tree = await session.read(name)) {
-    const units = unitsOf(withoutOthers(operation, tree));
+    const units = [...unitsOf(withoutOthers(operation, tree)), ...(await session.show(wanted))];
     await limit.watch(units);
     const remaining = units.filter((each) => !isStopped(each));
     const [first] = remaining;
@@ -276,7 +290,10 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
     const verdict = (run.intervalMs === 0 ? probeVerdictOf : verdictOf)(withoutOthers(operation, tree));
     // A unit that was found running may be restarted, as by a package's script. No stop follows a probe that finds none.
     const isRunning = verdict.rcCode === OCF.ok || verdict.rcCode === OCF.degraded;
-    if (isRunning || run.intervalMs === 0) adjustPermits(operation, tree, isRunning);
+    if (isRunning || run.intervalMs === 0) {
+      adjustPermits(operation, tree, isRunning);
+      await permitWanted(operation, tree, isRunning);
+    }
     if (run.intervalMs === 0 || run.attributes.CRM_meta_role === 'Stopped') return { ...verdict, mainPid };
     isUpgraded ||= isStoppedByRequest(tree) && isPackageManagerRunning();
     // The daemon has the service started elsewhere meanwhile. Its stop here cancels this monitor.

@@ -18,6 +18,8 @@ const PROPERTIES = [
   'ExecMainStatus',
   'InvocationID',
   'ConsistsOf',
+  'PartOf',
+  'BusName',
   'Wants',
   'Requires',
   'BindsTo',

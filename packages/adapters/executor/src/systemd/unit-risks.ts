@@ -2,11 +2,9 @@ import type { UnitRisk } from '@holdfast/model';
 import { showUnits } from './known-units.ts';
 import { unitOf } from './unit-name.ts';
 import type { SystemctlQuery, UnitProperties } from './unit-properties.ts';
-import { type UnitSource, withWantedParts } from './wanted-units.ts';
 import {
   instancePattern,
   isWrapper,
-  partNames,
   startedPartNames,
   workingPartNames,
   workingParts,
@@ -27,27 +25,14 @@ export async function unitRisks(
 export async function readUnits(
   query: SystemctlQuery,
   agents: readonly string[],
-  configuration?: UnitSource['configuration'],
 ): Promise<Units | undefined> {
   const units = new Map<string, UnitProperties>();
-  /** For each part, the other units of its resource. */
-  const trees = new Map<string, readonly string[]>();
-  const show = (names: readonly string[]) =>
-    showUnits(query, names).then((each) => each && [...each.values()]);
   for (let unread = agents.flatMap((each) => unitOf(each) ?? []); ; ) {
     const shown = await showUnits(query, unread);
     if (shown === undefined) return undefined;
     if (shown.size === 0) return units;
-    unread = [];
-    for (const [name, each] of shown) {
-      const tree = trees.get(name) ?? [];
-      const unit = await withWantedParts(each, tree, { show, configuration });
-      if (unit === undefined) return undefined;
-      units.set(name, unit);
-      for (const part of workingPartNames(unit)) trees.set(part, [...tree, unit.name, ...partNames(unit)]);
-      unread.push(...workingPartNames(unit));
-    }
-    unread = unread.filter((name) => !units.has(name));
+    for (const [name, unit] of shown) units.set(name, unit);
+    unread = [...shown.values()].flatMap(workingPartNames).filter((name) => !units.has(name));
   }
 }
 

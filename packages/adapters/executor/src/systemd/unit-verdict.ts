@@ -5,7 +5,6 @@ import { hasJob, isDown, isEnding, type UnitProperties } from './unit-properties
 import {
   instancePattern,
   isActivator,
-  isTask,
   isTimer,
   isWrapper,
   partNames,
@@ -101,7 +100,7 @@ export function leftoversOf(unit: UnitProperties): string | undefined {
 function isOptional(part: UnitProperties): boolean {
   if (part.ActiveState !== 'inactive' || !isStopped(part)) return false;
   const wasSkipped = part.ConditionResult === 'no' && Number(part.ConditionTimestampMonotonic) > 0;
-  return wasSkipped || isTask(part);
+  return wasSkipped || (part.Type === 'oneshot' && part.RemainAfterExit === 'no');
 }
 
 /** A failed job is no failure of its timer: restarting or moving the timer would not repeat the run. */

@@ -1,52 +1,72 @@
 import { type Configuration, namedAgents } from '@holdfast/model';
 import { guardedAgentOf, unitOf } from './unit-name.ts';
 import { startedNames, type UnitProperties, unitsIn } from './unit-properties.ts';
-import { doesNoWork, isActivator, isTask, partNames } from './wrapper-unit.ts';
+import { doesNoWork, isActivator, partNames } from './wrapper-unit.ts';
 
-/** Mounts and other targets are left alone: they may be the host's own although no unit wants them. */
-const RUNS_PROGRAMS = /\.(?:service|socket|path|timer)$/;
+/** Mounts are left alone: they may be the host's own although no unit wants them. */
+const STARTS_PROGRAMS = /\.(?:service|socket|path|timer|target)$/;
 
-/** What is needed to tell the units of a resource from those of the host. */
-export interface UnitSource {
-  /** Returns nothing if systemd does not respond. */
-  readonly show: (names: readonly string[]) => Promise<readonly UnitProperties[] | undefined>;
-  readonly configuration?: (() => Configuration | undefined) | undefined;
+/**
+ * The units that a resource without work of its own, such as a target, starts although they are not `PartOf` it. They
+ * are guarded and stopped with it. They are not monitored, because systemd lets a wanted unit fail or exit.
+ */
+export interface WantedUnits {
+  /** Those that may have a guard for the resource's sake, and therefore need its permit. */
+  readonly permitted: readonly string[];
+  /** Those of them that no other unit wants, even an inactive one: in a shutdown, `multi-user.target` stops first. */
+  readonly own: readonly string[];
 }
 
 /**
- * Counts as parts of a unit without work of its own, such as a target, the units that run only because it wants them.
- * They are its service although they are not `PartOf` it. A unit belongs to the host if it is a resource itself or if
- * any other unit wants it, even an inactive one: in a shutdown, `multi-user.target` stops before the resources do.
- * @param tree the names of the other units of the same resource
- * @returns undefined if systemd does not respond
+ * @param tree the resource's unit and its parts
+ * @param show returns the state of units
  */
-export async function withWantedParts(
-  unit: UnitProperties,
-  tree: readonly string[],
-  { show, configuration }: UnitSource,
-): Promise<UnitProperties | undefined> {
-  const own = [...tree, unit.name, ...partNames(unit)];
-  const names = doesNoWork(unit)
-    ? startedNames(unit).filter((each) => RUNS_PROGRAMS.test(each) && !own.includes(each))
-    : [];
-  if (names.length === 0) return unit;
-  const shown = await show([...new Set(names)]);
-  const triggered = shown && (await show(shown.filter(isActivator).flatMap(partNames)));
-  if (!shown || !triggered) return undefined;
-  const resources = resourceUnits(configuration?.());
-  let wanted = [...shown, ...triggered].filter(
-    ({ LoadState, Names }) => LoadState === 'loaded' && !unitsIn(Names).some((each) => resources.has(each)),
-  );
-  // A unit that stays keeps those that it wants.
-  for (let count = -1; count !== wanted.length; ) {
-    count = wanted.length;
-    const ending = new Set([...own, ...wanted.map(({ name }) => name)]);
-    wanted = wanted.filter((each) => wantersOf(each).every((name) => ending.has(name)));
+export async function wantedUnits(
+  tree: readonly UnitProperties[],
+  show: (names: readonly string[]) => Promise<readonly UnitProperties[]>,
+  configuration: Configuration | undefined,
+): Promise<WantedUnits> {
+  const parts = tree.map(({ name }) => name);
+  const seen = new Set(parts);
+  const found: UnitProperties[] = [];
+  for (let names = tree.filter(doesNoWork).flatMap(startedNames); ; ) {
+    const unread = [...new Set(names)].filter((each) => STARTS_PROGRAMS.test(each) && !seen.has(each));
+    if (unread.length === 0) break;
+    for (const each of unread) seen.add(each);
+    const resources = resourceUnits(configuration);
+    const shown = (await show(unread)).filter((each) => !belongsElsewhere(each, resources, seen));
+    found.push(...shown);
+    names = shown.flatMap((each) => [
+      ...(doesNoWork(each) ? startedNames(each) : []),
+      ...(isActivator(each) ? partNames(each) : []),
+    ]);
   }
-  // Tasks alone would leave nothing to show that the resource runs.
-  if (wanted.every(isTask) && partNames(unit).length === 0) return unit;
-  const parts = new Set([...unitsIn(unit.ConsistsOf), ...wanted.map(({ name }) => name)]);
-  return { ...unit, ConsistsOf: [...parts].join(' ') };
+  let own = found;
+  // A unit that stays keeps those that it wants.
+  for (let count = -1; count !== own.length; ) {
+    count = own.length;
+    const ending = new Set([...parts, ...own.map(({ name }) => name)]);
+    own = own.filter((each) => wantersOf(each).every((name) => ending.has(name)));
+  }
+  return { permitted: found.map(({ name }) => name), own: own.map(({ name }) => name) };
+}
+
+/** Whether a unit is a resource or a part of another unit, or is the host's although no unit wants it. */
+function belongsElsewhere(
+  unit: UnitProperties,
+  resources: ReadonlySet<string>,
+  tree: ReadonlySet<string>,
+): boolean {
+  const { name, LoadState, Names, PartOf, BusName, FragmentPath } = unit;
+  return (
+    LoadState !== 'loaded' ||
+    unitsIn(Names).some((each) => resources.has(each)) ||
+    unitsIn(PartOf).some((each) => !tree.has(each)) ||
+    // D-Bus starts such a service for any client.
+    BusName !== '' ||
+    // A packaged target, such as network-online.target, stands for a state of the host.
+    (name.endsWith('.target') && !FragmentPath.startsWith('/etc/'))
+  );
 }
 
 function resourceUnits(configuration: Configuration | undefined): Set<string> {

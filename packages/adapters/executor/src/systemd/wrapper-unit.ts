@@ -44,11 +44,6 @@ export function instancePattern({ name }: Pick<UnitProperties, 'name'>): string 
   return name.replace(/\.service$/, '@INSTANCE');
 }
 
-/** Whether a service ends when its command has finished. */
-export function isTask({ Type, RemainAfterExit }: UnitProperties): boolean {
-  return Type === 'oneshot' && RemainAfterExit === 'no';
-}
-
 export function isTimer({ name }: Pick<UnitProperties, 'name'>): boolean {
   return name.endsWith('.timer');
 }

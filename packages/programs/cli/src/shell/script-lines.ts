@@ -52,6 +52,8 @@ export async function linesWithCommit(
   configuration: () => Promise<Configuration>,
 ): Promise<readonly string[] | undefined> {
   if (!/^\s*commit\b/m.test(text)) return undefined;
+  // Only the shell gives a commit its options.
+  if (/^\s*commit[ \t]+\w/m.test(text)) return toShellLines(text, level);
   try {
     const statements = readStatements(text);
     new ConfigurationDraft(await configuration()).update(statements, 'create');

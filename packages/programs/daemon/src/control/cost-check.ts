@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { simulateInWorker } from '@holdfast/drills';
-import { ConfigurationDraft, setNodeSwitch } from '@holdfast/formats';
+import { ConfigurationDraft, setNodeAttribute } from '@holdfast/formats';
 import {
   affectsPlacement,
   COST_KINDS,
@@ -79,9 +79,11 @@ export class CostCheck {
     if (request.kind === 'leave') return { nodesDown: [this.#host.self] };
     if (request.kind === 'change')
       return affectsPlacement(changeFromJson(request.change), present) ? request : undefined;
-    if (request.name !== 'standby' || !isTrue(request.value ?? undefined)) return undefined;
+    const { node, name, value, lifetime } = request;
+    // Any other transient attribute reports a state of the host, such as a lost link, and so may begin a failover.
+    if (lifetime === 'reboot' && (name !== 'standby' || !isTrue(value ?? undefined))) return undefined;
     const draft = new ConfigurationDraft(present);
-    setNodeSwitch(draft, request.node, 'standby', true);
+    setNodeAttribute(draft, node, name, value);
     return { change: changeToJson(diffConfigurations(present, draft.configuration())) };
   }
 

@@ -21,7 +21,7 @@ export interface GuardKeeperOptions {
   readonly seen: Pick<Cluster, 'self' | 'configuration'>;
   readonly node: () => Pick<NodeInspection, 'authority' | 'featureLevel' | 'holders'>;
   readonly isInMaintenance: (instance: string, node: string) => boolean;
-  readonly units: Pick<UnitWatcher, 'unitsOf' | 'read' | 'runningAmong'>;
+  readonly units: Pick<UnitWatcher, 'unitsOf' | 'wantedBy' | 'read' | 'runningAmong'>;
   readonly permits: Pick<UnitPermits, 'isKnown' | 'set'>;
   readonly guards: Pick<UnitGuards, 'list' | 'write' | 'remove'>;
   /** Makes systemd read the units' files again. Returns false if it does not answer, or if that must wait. */
@@ -183,6 +183,6 @@ export class GuardKeeper implements Observer {
     const isTakenOver = [unit.name, unitOf(agent) ?? unit.name].some(
       (name) => this.#installed.has(name) || permits.isKnown(name),
     );
-    return isTakenOver ? guardedNames(unit, parts) : [];
+    return isTakenOver ? [...guardedNames(unit, parts), ...units.wantedBy(agent)] : [];
   }
 }

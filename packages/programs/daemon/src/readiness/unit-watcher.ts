@@ -8,8 +8,10 @@ import {
   risksAmong,
   type SystemctlQuery,
   servingUnits,
+  showUnits,
   type UnitProperties,
   unitOf,
+  wantedUnits,
   workingParts,
 } from '@holdfast/executor';
 import { type Configuration, describeUnitRisk, namedAgents, type UnitRisk } from '@holdfast/model';
@@ -57,6 +59,8 @@ export class UnitWatcher implements Observer {
   readonly upgrading = new Set<string>();
   readonly #options: UnitWatcherOptions;
   readonly #units = new Map<string, UnitProperties>();
+  /** For each target, the units that only it wants. */
+  readonly #wanted = new Map<string, readonly string[]>();
   /** The resources that were found stopped in the last tick, while a package manager was running. */
   #stopped = new Set<string>();
   /** Since when each second instance has been seen, and when it was last reported. */
@@ -111,10 +115,26 @@ export class UnitWatcher implements Observer {
   /** Asks systemd about the units of these agents. Returns false if it does not answer. */
   async read(agents: readonly string[]): Promise<boolean> {
     const query = this.#options.query();
-    const units =
-      query && (await readUnits(query, agents, () => this.#options.seen.configuration().configuration));
-    for (const [name, unit] of units ?? []) this.#units.set(name, unit);
-    return units !== undefined;
+    const units = query && (await readUnits(query, agents));
+    if (!query || !units) return false;
+    for (const [name, unit] of units) this.#units.set(name, unit);
+    let isAnswered = true;
+    const show = async (names: readonly string[]) => {
+      const shown = await showUnits(query, names);
+      isAnswered &&= shown !== undefined;
+      return [...(shown?.values() ?? [])];
+    };
+    const { configuration } = this.#options.seen.configuration();
+    for (const agent of agents.filter((each) => each.endsWith('.target'))) {
+      const { own } = await wantedUnits(this.unitsOf(agent), show, configuration);
+      if (isAnswered) this.#wanted.set(agent, own);
+    }
+    return isAnswered;
+  }
+
+  /** Returns the units that only an agent's target wants, as last read. */
+  wantedBy(agent: string): readonly string[] {
+    return this.#wanted.get(agent) ?? [];
   }
 
   /** Returns the units that make an instance. A job that runs without its timer has been started by a person. */

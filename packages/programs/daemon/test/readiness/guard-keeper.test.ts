@@ -29,7 +29,12 @@ function host(statements: string, onError = (error: unknown): void => expect.unr
     seen: { self: 'm1', configuration: () => ({ configuration: state.configuration }) as never },
     node: () => state,
     isInMaintenance: (_, node) => state.inMaintenance.includes(node),
-    units: { unitsOf: (agent) => [unit(agent)], read: async () => true, runningAmong: () => state.running },
+    units: {
+      unitsOf: (agent) => [unit(agent)],
+      wantedBy: () => [],
+      read: async () => true,
+      runningAmong: () => state.running,
+    },
     permits,
     guards,
     reload,
