@@ -8,12 +8,12 @@ import { initiateIfSafe } from './initiate.ts';
 import { InitiationRecord } from './initiation-record.ts';
 import { type MemberReport, nonMemberReport, readMember, UNINITIATED } from './member-report.ts';
 import type { Context } from './parameters.ts';
-import { secureMember } from './secure-replication.ts';
+import { isCutOffWithoutTls, secureMember } from './secure-replication.ts';
 import { deferralOf, endStart, isRecovering, serverPid, startFailure, startServer } from './server.ts';
 
 /**
- * Checks the server and publishes its report. Only a server that is gone or hung has failed. A restart would not
- * repair a member that lags, lacks a majority or rejects the agent, so those are warnings.
+ * Checks the server and publishes its report. Only a server that is gone, hung or without TLS has failed. A restart
+ * would not repair a member that lags, lacks a majority or rejects the agent, so those are warnings.
  */
 export async function monitor(context: Context): Promise<AgentState> {
   const board = new ReplicationBoard(context);
@@ -63,6 +63,9 @@ export async function monitor(context: Context): Promise<AgentState> {
       ...member,
       ...(await withCluster(context, () => withServer(context, context.remainingMs / 4, secure))),
     };
+    const secured = report;
+    if (await withCluster(context, () => isCutOffWithoutTls(context, secured)))
+      throw new AgentError('mongod was started without TLS, so the other members cannot connect to it');
   }
   const missing = missingFilesReason(context);
   // A member goes on in its preallocated journal, and fails only when an election makes it write elsewhere.

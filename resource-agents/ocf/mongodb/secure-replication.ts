@@ -27,6 +27,8 @@ import { type Context, serverUser } from './parameters.ts';
  * therefore changes over once every member has a certificate. Clients can connect without TLS in both modes.
  */
 
+const TLS_MODE = 'net.tls.mode';
+
 /** Writes the certificates, and returns the server's options for them. @param online undefined without the cluster */
 export function tlsArguments(context: Context, user: Identity, online: Peers | undefined): string[] {
   const { dbpath, tls_certificate, tls_ca } = context.parameters;
@@ -64,7 +66,7 @@ export async function secureMember(
   const { dbpath, tls_certificate } = context.parameters;
   if (tls_certificate !== undefined) return {};
   const { tlsMode } = await admin.command({ getParameter: 1, tlsMode: 1 });
-  if (tlsMode === 'disabled') return { pendingRestart: ['net.tls.mode'] };
+  if (tlsMode === 'disabled') return { pendingRestart: [TLS_MODE] };
   // A new certificate replaces a damaged one, and is loaded below.
   if (!ownCertificate(dbpath))
     ensureCertificate(dbpath, context.nodeName ?? 'localhost', await serverUser(context));
@@ -101,6 +103,17 @@ export async function secureMember(
       `replication is not encrypted, because the cluster does not run ${hosts}: set tls_certificate`,
     ],
   };
+}
+
+/** Returns true if the server has no TLS, as after a start by hand, although the other members connect only with it. */
+export async function isCutOffWithoutTls(
+  context: Context,
+  { pendingRestart }: MemberReport,
+): Promise<boolean> {
+  if (!pendingRestart?.includes(TLS_MODE)) return false;
+  return [...(await readPeers(context))].some(
+    ([name, { tls }]) => name !== context.nodeName && tls === 'verified',
+  );
 }
 
 /** The new mode applies only to new connections. */
