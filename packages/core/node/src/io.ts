@@ -241,6 +241,8 @@ export interface NodeInspection {
   readonly featureLevel: number;
   /** Hash of the replicated state at `appliedIndex` (S5). */
   readonly stateHash: string;
+  /** Serializes the replicated state at `appliedIndex`, which is not cheap. Absent during startup. */
+  stateText?(): string;
   /** Whether this node may start resources now (rule 6 and the lease of rule 5). */
   readonly authority: boolean;
   /** Per exclusive instance, the nodes and incarnations that may be running it according to the log. */

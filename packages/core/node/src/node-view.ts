@@ -60,6 +60,10 @@ export class NodeView implements NodeInspection {
     return this.#context.replica.state.hash;
   }
 
+  stateText(): string {
+    return this.#context.replica.state.snapshotText();
+  }
+
   get authority(): boolean {
     return !this.#rollback.isOutdated && this.#member.startsRefused(this.#context.nowMs) === null;
   }

@@ -186,6 +186,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   world.queue.runUntil(endMs, halt);
   if (!halt()) finalReads.check();
   if (!halt()) checkSettled(world);
+  if (!halt()) world.checkers.compareStates(world.hosts.values());
   if (!halt()) changes?.check();
   if (!halt()) hung?.check();
   if (!halt()) world.checkers.dlm.checkFinished();

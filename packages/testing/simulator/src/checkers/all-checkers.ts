@@ -14,6 +14,7 @@ import { FenceBeforeRecoverChecker } from './s2-fence-before-recover.ts';
 import { AcknowledgedWritesChecker } from './s3-acknowledged-survives.ts';
 import { StatusAgeChecker } from './s4-status-age.ts';
 import { LogChecker } from './s5-log.ts';
+import { StateChecker } from './s5-state.ts';
 import { OneLeaderChecker } from './s6-one-leader.ts';
 import { type CommandStamp, StaleCommandChecker } from './s6-stale-command.ts';
 import { OrderChecker } from './s7-order.ts';
@@ -33,6 +34,7 @@ export class Checkers {
   readonly recovery: FenceBeforeRecoverChecker;
   readonly writes: AcknowledgedWritesChecker;
   readonly log: LogChecker;
+  readonly states: StateChecker;
   readonly leaders: OneLeaderChecker;
   readonly order: OrderChecker;
   readonly quorum: QuorumChecker;
@@ -74,6 +76,7 @@ export class Checkers {
     this.recovery = new FenceBeforeRecoverChecker(report);
     this.writes = new AcknowledgedWritesChecker(report);
     this.log = new LogChecker(report, (entry) => this.#committed(entry));
+    this.states = new StateChecker(report);
     this.leaders = new OneLeaderChecker(report);
     this.needless = new NeedlessStopChecker(report);
     this.labels = new StatusAgeChecker(report);
@@ -198,7 +201,10 @@ export class Checkers {
     const { commitIndex, appliedIndex } = view;
     const seen = host.seen;
     if (commitIndex !== seen.commitIndex || appliedIndex !== seen.appliedIndex) {
-      if (appliedIndex !== seen.appliedIndex) this.labels.applied(host.name, appliedIndex, this.#now());
+      if (appliedIndex !== seen.appliedIndex) {
+        this.labels.applied(host.name, appliedIndex, this.#now());
+        this.states.applied(view);
+      }
       seen.commitIndex = commitIndex;
       seen.appliedIndex = appliedIndex;
       this.log.commit(host.name, commitIndex);
@@ -209,6 +215,11 @@ export class Checkers {
     this.leaders.leads(host.name, view.term);
     this.obedience.leads(host.name, host.generation);
     this.needless.leads(host.name, host.generation);
+  }
+
+  /** Compares the states of all running nodes, whether or not their index is sampled. */
+  compareStates(hosts: Iterable<SimulatedHost>): void {
+    for (const { node } of hosts) if (node) this.states.compare(node.inspect());
   }
 
   synced(host: string, batch: readonly StoreOperation[]): void {
