@@ -1,7 +1,7 @@
 // @module-tag system
 
-import { type ChildProcess, execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import type { ChildProcess } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
@@ -10,8 +10,8 @@ import { Machine } from '../../harness/namespaces/machine.ts';
 import { HOLDFAST, ROOT } from '../../harness/paths.ts';
 import { Switch } from '../../harness/rack/switch.ts';
 import { GENEROUS_TIMING, scaled, until } from '../../harness/timing.ts';
+import { ARCHIVES, unpack } from './released-stores.ts';
 
-const RELEASED = join(ROOT, 'test/released');
 const NAMES = ['n1', 'n2', 'n3'];
 
 /** A stub for the power switch that the released configuration refers to. */
@@ -48,13 +48,13 @@ function containing(value: unknown): unknown {
 
 const reason = missing();
 if (reason) console.warn(`state of released versions: skipped, ${reason}`);
-const formats = reason ? [] : readdirSync(RELEASED).filter((name) => /^state-.+\.tar\.gz$/.test(name));
+const formats = reason ? [] : ARCHIVES.filter((name) => name.startsWith('state-'));
 
 // Vitest fails a file that contains no test.
 test.skipIf(reason)('the state archives of released versions exist', () =>
   expect(formats).toEqual(
     expect.arrayContaining(
-      ['0.1.0', '0.9.0', '0.10.0', '0.11.0', '0.12.0', '0.13.0'].map((each) => `state-${each}.tar.gz`),
+      ['0.1.0', '0.9.0', '0.10.0', '0.11.0', '0.12.0', '0.13.0'].map((each) => `state-${each}`),
     ),
   ),
 );
@@ -67,8 +67,7 @@ describe.each(formats)('a cluster started from the state of a released version, 
   let power: ChildProcess | undefined;
 
   beforeAll(async () => {
-    mkdirSync(released, { recursive: true });
-    execFileSync('tar', ['-C', released, '-xzf', join(RELEASED, archive)]);
+    unpack(archive, released);
     await network.start(join(directory, 'switch'));
     await network.run('ip', 'address', 'add', '10.0.0.254/24', 'dev', 'link0');
     power = network.followClient('python3', ['-c', POWER_SWITCH], () => undefined);
