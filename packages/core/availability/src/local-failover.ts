@@ -1,5 +1,5 @@
-import { ELECTION_DETECTIONS, isCutOff, type TimedPart } from '@holdfast/cluster-state';
-import { AVAILABILITY_LEVEL, type GraphAction } from '@holdfast/model';
+import { ELECTION_DETECTIONS, isBelowFloor, isCutOff, type TimedPart } from '@holdfast/cluster-state';
+import type { GraphAction } from '@holdfast/model';
 import type { Runner } from '@holdfast/operations';
 import { availableFamilies, type FloatingService, type LocalSituation } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
@@ -70,7 +70,7 @@ export class LocalFailover implements TimedPart {
 
   #followConfiguration(): void {
     const { state, facts } = this.#context.replica;
-    if (state.configIndex === this.#configIndex || state.featureLevel < AVAILABILITY_LEVEL) return;
+    if (state.configIndex === this.#configIndex || isBelowFloor(state)) return;
     this.#configIndex = state.configIndex;
     this.#families = availableFamilies(state.configuration.configuration, facts).map(
       (each) => new LocalFamily(this.#context, this.#member.operations, each),

@@ -9,6 +9,7 @@ export { ApplyQueue, AT_ONCE_CHARS, type PreparedChange } from './replicated/app
 export { type Claim, claimReport, isOwner, MAX_CLAIMS } from './replicated/claims.ts';
 export { nodesWithOtherTiming } from './replicated/cluster-timing.ts';
 export { commandText } from './replicated/command-text.ts';
+export { awaitedForMigration, FLOOR_LEVEL, isBelowFloor } from './replicated/floor.ts';
 export { MaintenanceScope } from './replicated/maintenance-scope.ts';
 export {
   awaitsReset,

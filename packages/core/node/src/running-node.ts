@@ -20,6 +20,7 @@ import { LifecycleDriver } from './lifecycle/lifecycle-driver.ts';
 import { readOnly } from './node-context.ts';
 import { createParts, type NodeParts } from './node-parts.ts';
 import type { ClockedContext, RunningNodeInit } from './node-services.ts';
+import { OlderPeers } from './older-peers.ts';
 import { logRefusedVote } from './replicated/refused-votes.ts';
 import { ExpiryEnforcer } from './tickets/expiry-enforcer.ts';
 import { followed } from './timers.ts';
@@ -54,6 +55,7 @@ function rolesOf(parts: NodeParts): TimedPart[] {
     new TimingFollower(context, member),
     new Founder(context),
     parts.members,
+    new OlderPeers(context, (error) => parts.shutdown.excluded(error)),
     // These two run operations without a leader. The member follows, and reports them in the same round.
     new ExpiryEnforcer(context, member),
     guarded(context, 'the failover without a leader', failover),

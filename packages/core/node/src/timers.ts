@@ -36,6 +36,7 @@ export type TimerName =
   | 'power query'
   | 'end of the tolerance'
   | 'tie'
+  | 'older peers'
   | 'object store'
   // The leader.
   | 'admission'

@@ -50,6 +50,11 @@ export const WAITS = {
     awaited: 'the admission of NODE',
     reason: 'it was reset repeatedly',
   },
+  migration: {
+    name: 'migration',
+    awaited: 'the start of this version on NODE, or its removal',
+    reason: 'nothing runs until the store has been migrated',
+  },
   report: { name: 'report', awaited: 'the report of NODE', reason: 'the placement depends on what it runs' },
   tickets: {
     name: 'tickets',

@@ -1,4 +1,4 @@
-import { claimReport, orInternalError, refusal } from '@holdfast/cluster-state';
+import { awaitedForMigration, claimReport, orInternalError, refusal } from '@holdfast/cluster-state';
 import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
 import type { Leadership, Respond } from '@holdfast/node';
 import {
@@ -202,6 +202,7 @@ export class LeaderApi {
     const operations = operationsOf(request);
     const { configuration, featureLevel } = this.#context.replica.state;
     const error =
+      migrationError(this.#context, request) ??
       proposalError(operations) ??
       unsafeRecoveryError(this.#context, operations) ??
       unsupportedError(configuration.configuration, operations) ??
@@ -343,6 +344,25 @@ export class LeaderApi {
     });
     respond({ ok: true, value: null });
   }
+}
+
+/** The requests that change nothing, or with which an operator completes a migration without a node. */
+const DURING_MIGRATION: readonly string[] = [
+  'readIndex',
+  'status',
+  'preview',
+  'confirmFenced',
+  'removeMember',
+];
+
+/** Keeps out of the log what an older daemon could not read, while one may still have to. */
+function migrationError(
+  { replica }: NodeContext,
+  { kind }: ApiRequest | ReadIndexRequest,
+): HoldfastError | undefined {
+  const nodes = awaitedForMigration(replica.state, replica.featureLevel).map(({ name }) => name);
+  if (nodes.length === 0 || DURING_MIGRATION.includes(kind)) return undefined;
+  return new HoldfastError('MIGRATION_PENDING', { nodes: nodes.join(', ') });
 }
 
 /** Defers a request that reads or changes a ticket until a new leader has checked the grants of earlier terms. */

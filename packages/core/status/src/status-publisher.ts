@@ -34,8 +34,6 @@ const MAX_TIME_SHARE = 1 / 20;
 const MAX_AGE_PER_RESOURCE_MS = 5;
 /** Interval at which an unchanged status is published again, so that its age stays small. Milliseconds. */
 const REPEAT_MS = 5000;
-/** Lowest feature level at which the leader publishes changes. Older nodes understand only whole reports. */
-const STATUS_CHANGES_LEVEL = 8;
 /** Minimum time between a node's requests for the whole status, which may be slow to arrive. Milliseconds. */
 const ASK_INTERVAL_MS = 1000;
 /** If more than this share of the nodes ask for the whole status, it is encoded once and gossiped to all. */
@@ -246,10 +244,6 @@ export class StatusPublisher {
 
   #publish(report: StatusReport): void {
     const { progress, publish, send } = this.#sources;
-    if (this.#context.replica.state.featureLevel < STATUS_CHANGES_LEVEL) {
-      publish(report);
-      return;
-    }
     if (this.#sender?.term !== report.term) this.#sender = new StatusSender(report.term, progress.life);
     const isWhole = this.#asking.size > MAX_ASKING_SHARE * report.nodes.length;
     publish(this.#sender.update(report, { isWhole }));

@@ -53,9 +53,6 @@ import {
 } from './vote-warnings.ts';
 import { witnessObjectWarnings } from './witness-object-warnings.ts';
 
-const WARNING_DETAILS_LEVEL = 7;
-const WARNING_PARTS_LEVEL = 8;
-
 /**
  * Builds the cluster status: in full on the leader, on a follower only from the replicated state and heartbeats. An
  * exception costs as little as possible, because agents and load balancers act on the status.
@@ -71,15 +68,9 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
       ageMs: leadership ? 0 : null,
     } as const);
   const failures = boundaries.warnings();
-  const shown =
-    failures.length === 0 ? report : { ...report, ...warningFields([...warningsOf(report), ...failures]) };
-  // Omit what older daemons do not know: they would show it to users who may not read the warnings.
-  const { featureLevel } = context.replica.state;
-  if (!leadership || featureLevel >= WARNING_PARTS_LEVEL) return shown;
-  const { warningDetails = [], ...withoutDetails } = shown;
-  if (featureLevel < WARNING_DETAILS_LEVEL) return withoutDetails;
-  const whole = warningDetails.map(({ fact: _fact, advice: _advice, remedy: _remedy, ...rest }) => rest);
-  return { ...shown, warningDetails: whole };
+  return failures.length === 0
+    ? report
+    : { ...report, ...warningFields([...warningsOf(report), ...failures]) };
 }
 
 /** Returns the part of the status that needs neither the policy engine nor anything that agents have reported. */

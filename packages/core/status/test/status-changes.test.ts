@@ -72,28 +72,6 @@ test('all nodes show the status of the leader after a restart, and after the los
     expect(shownAt(world, name)).toEqual(shownAt(world, world.leader()!.name));
 });
 
-test('a cluster with a node of version 0.10.0 gets whole reports, and changes once that node is upgraded', () => {
-  const world = new InMemoryWorld();
-  for (const name of ['n1', 'n3']) world.featureLevels.set(name, 7);
-  start(NAMES.slice(0, 3), world);
-  const upgrade = (name: string) => {
-    world.featureLevels.delete(name);
-    world.kill(name, false);
-    world.boot(name);
-    world.run(10_000);
-  };
-  upgrade('n1');
-  const followers = () => NAMES.slice(0, 3).filter((name) => name !== world.leader()?.name);
-  const mixed = followers().map((name) => gossipOf(world, name));
-  world.run(6000);
-  for (const payloads of mixed) expect(payloads.at(-1)).toMatchObject({ nodes: { length: 3 }, ageMs: 0 });
-  upgrade('n3');
-  const upgraded = gossipOf(world, followers()[0]!);
-  world.run(6000);
-  expect(upgraded.map(namesNodes)).toContain(false);
-  for (const name of followers()) expect(shownAt(world, name)).toEqual(shownAt(world, world.leader()!.name));
-});
-
 test('without a majority, the status shows which survivor has the longer log', () => {
   const world = start();
   world.decode = (to, envelope) => ({

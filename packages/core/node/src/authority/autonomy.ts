@@ -1,4 +1,4 @@
-import type { MaintenanceScope } from '@holdfast/cluster-state';
+import { isBelowFloor, type MaintenanceScope } from '@holdfast/cluster-state';
 import type { Lifecycle } from '../lifecycle/lifecycle-machine.ts';
 import type { Replica } from '../replicated/replica.ts';
 
@@ -26,7 +26,7 @@ export class Autonomy {
 
   /** Whether this node may fence its peer in a tie of two voters. */
   get mayFenceInTie(): boolean {
-    return this.mayBreakTie && !this.isFencingSuspended;
+    return this.mayBreakTie && !this.isFencingSuspended && !isBelowFloor(this.#replica.state);
   }
 
   /** Whether fencing is suspended: with all nodes in maintenance none can take over, so it would only stop services. */

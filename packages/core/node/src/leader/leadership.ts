@@ -1,4 +1,10 @@
-import { type ReadOnlyLeader, ReportRegistry, type TimedPart, usesTicket } from '@holdfast/cluster-state';
+import {
+  isBelowFloor,
+  type ReadOnlyLeader,
+  ReportRegistry,
+  type TimedPart,
+  usesTicket,
+} from '@holdfast/cluster-state';
 import type { FenceService } from '@holdfast/fencing';
 import type { Configuration } from '@holdfast/model';
 import { declaredFailureIn } from '@holdfast/operations';
@@ -42,7 +48,6 @@ import { WitnessObjectRotation } from './members/witness-object-rotation.ts';
 import { ClaimExpiry } from './ownership/claim-expiry.ts';
 import { DiscoveredInstances } from './ownership/discovered-instances.ts';
 import { OwnershipTracker } from './ownership/ownership-tracker.ts';
-import { RemoteConnectionCleanup } from './ownership/remote-connection-cleanup.ts';
 import { StagedChangeExpiry } from './staged-change-expiry.ts';
 import { ActiveTransitions } from './transitions/active-transitions.ts';
 import { TransitionPlanner } from './transitions/transition-planner.ts';
@@ -166,7 +171,6 @@ export class Leadership {
       new WitnessObjectRotation(context),
       new StagedChangeExpiry(context),
       new MaintenanceExpiry(context),
-      new RemoteConnectionCleanup(context),
       unsafeAcks,
       new WithdrawalAcks(context),
       // Device checks come before fencing, so that they are cancelled before it starts.
@@ -264,6 +268,11 @@ export class Leadership {
     this.tickets.advance();
     if (this.tickets.blocksLeader) return;
     const { state } = this.#context.replica;
+    if (isBelowFloor(state)) {
+      this.admissions.admitOnly();
+      this.#levels.advance();
+      return;
+    }
     if (this.#memberVersion !== state.memberVersion || this.#configIndex !== state.configIndex) {
       this.#memberVersion = state.memberVersion;
       if (this.#configIndex !== state.configIndex) {

@@ -1,4 +1,4 @@
-import type { MemberRecord, QuorumLossAction } from '@holdfast/cluster-state';
+import { isBelowFloor, type MemberRecord, type QuorumLossAction } from '@holdfast/cluster-state';
 import { type EndingTimeout, type GraphAction, ownershipSubject } from '@holdfast/model';
 import type { MemberFacts, PersistedNodeState, Runner } from '@holdfast/operations';
 import {
@@ -213,12 +213,12 @@ export class LocalMember implements MemberFacts {
 
   /** Whether a leader has admitted the current incarnation (rule 6). */
   get admitted(): boolean {
-    return isAdmitted(this.record, this.incarnation);
+    return isAdmitted(this.record, this.incarnation) && !isBelowFloor(this.#context.replica.state);
   }
 
   /** Returns why this node may not start resources now, or null (rules 5 and 6). */
   startsRefused(nowMs: number): string | null {
-    return whyNoAuthority(this.record, this.incarnation, this.lease.holds(nowMs));
+    return whyNoAuthority(this.admitted ? this.record : undefined, this.incarnation, this.lease.holds(nowMs));
   }
 
   /** Applies a lease grant and returns whether it extended the lease. */
@@ -332,7 +332,7 @@ export class LocalMember implements MemberFacts {
     this.#context.stalledReports.ownSinceMs = undefined;
     if (leader === undefined) return;
     if (!this.admitted) {
-      this.#sendHello(leader);
+      if (!this.#mayBeOlder(leader)) this.#sendHello(leader);
       return;
     }
     if (this.#firstReportAtMs === undefined) this.#helloAtMs = 0;
@@ -525,6 +525,16 @@ export class LocalMember implements MemberFacts {
     if (this.#watchdog.mustAnnounce) return true;
     return (
       replica.state.featureLevel >= RECORDED_TIMING_LEVEL && this.record?.detectionMs !== timing.detectionMs
+    );
+  }
+
+  /** An older leader below the floor would give this node work. A leader admits itself first, which shows its level. */
+  #mayBeOlder(leader: string): boolean {
+    const { state, featureLevel } = this.#context.replica;
+    return (
+      isBelowFloor(state) &&
+      leader !== this.name &&
+      (state.members.get(leader)?.featureLevel ?? 0) < featureLevel
     );
   }
 

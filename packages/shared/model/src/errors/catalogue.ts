@@ -455,6 +455,20 @@ export const CATALOGUE = {
     action: 'upgrade {node} to the version that the other nodes run, then start it again',
     exitCode: EXIT.data,
   },
+  CLUSTER_TOO_OLD: {
+    what: 'an older version runs the cluster at feature level {level}, on {nodes}',
+    why: 'this version can join a running cluster only from feature level 9, that of 0.12.0',
+    action:
+      'run "holdfast cluster stop --all" on one of those nodes, upgrade every node, and start the daemons again',
+    exitCode: EXIT.data,
+  },
+  MIGRATION_PENDING: {
+    what: 'the cluster waits for {nodes}',
+    why: 'its store is from a version before 0.12.0, and is migrated when all nodes run this version',
+    action:
+      'upgrade and start those nodes; if one is gone, use "holdfast node confirm" and "holdfast cluster remove"',
+    exitCode: EXIT.unsafe,
+  },
   RECOVERY_REFUSED: {
     what: 'forced recovery refused: {problem}',
     why: 'a forced recovery removes the votes of all other nodes and may lose acknowledged changes',

@@ -1,6 +1,7 @@
 import {
   ALL_OWNERS_LEVEL,
   awaitsReset,
+  isBelowFloor,
   isLimited,
   isReachable,
   type MemberRecord,
@@ -109,6 +110,13 @@ export class Admissions {
     this.voters.advance();
   }
 
+  /** Admits nodes and gives them their votes, but judges none. */
+  admitOnly(): void {
+    for (const record of [...this.#context.replica.state.members.values()])
+      if (!this.#busy.has(record.name)) this.#considerHello(record);
+    this.voters.advance();
+  }
+
   #considerHello(record: MemberRecord): void {
     const received = this.#hellos.get(record.name);
     if (!received) return;
@@ -181,6 +189,7 @@ export class Admissions {
   #timingOf(record: MemberRecord, { incarnation, detectionMs, timingIndex }: Hello): ReplicatedCommand[] {
     const { featureLevel, timing } = this.#context.replica.state;
     if (detectionMs === undefined || detectionMs === record.detectionMs) return [];
+    if (isBelowFloor(this.#context.replica.state)) return [];
     // A node that has yet to apply a change of the timing may adopt a longer timeout than it states.
     if (featureLevel < RECORDED_TIMING_LEVEL || timingIndex !== timing.detection?.index) return [];
     return [{ kind: 'timing', node: record.name, incarnation, detectionMs }];
