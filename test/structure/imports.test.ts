@@ -100,6 +100,13 @@ function cyclesOf(imports: ReadonlyMap<string, readonly string[]>): string[][] {
   return cycles;
 }
 
+it('only the replicated state imports the frozen rules of earlier formats', () => {
+  const importers = sourceFiles(...PACKAGES.map(({ path }) => `${path}/src`))
+    .filter(({ text }) => importsOf(text).some((target) => target.includes('/earlier/')))
+    .map(({ path }) => path);
+  expect(importers).toEqual(['packages/core/cluster-state/src/replicated/replicated-state.ts']);
+});
+
 it('no source files import each other in a cycle, not even for types', () => {
   const files = sourceFiles(...PACKAGES.map(({ path }) => `${path}/src`), 'resource-agents');
   const imports = new Map(

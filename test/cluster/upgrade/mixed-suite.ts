@@ -9,11 +9,8 @@ import type { PowerAction } from '../../harness/rack/power-switch.ts';
 import { GENEROUS_TIMING, pause, until } from '../../harness/timing.ts';
 import { buildReleased, hasReleased, LAST_RELEASE as LAST } from './released-version.ts';
 
-/** The commit of the first release, 0.1.0. */
-export const FIRST = '92fe365';
-
 export const reason =
-  namespacesSkipReason() ?? (hasReleased(FIRST) ? undefined : `the history does not go back to ${FIRST}`);
+  namespacesSkipReason() ?? (hasReleased(LAST) ? undefined : `the history does not go back to ${LAST}`);
 if (reason) console.warn(`a cluster of two versions: skipped, ${reason}`);
 
 const dummy = (name: string): string => `primitive ${name} ocf:pacemaker:Dummy op monitor interval=5s\n`;
@@ -84,8 +81,7 @@ export function testUpgradeOfPair(commit: string): void {
     const cluster = new NamespaceCluster();
 
     beforeAll(async () => {
-      // The first release has no tolerance, and refuses the setting.
-      await cluster.open(2, commit === FIRST ? { silenceToleranceMs: undefined } : {}, buildReleased(commit));
+      await cluster.open(2, {}, buildReleased(commit));
       await cluster.configure(baseConfiguration(cluster));
       await cluster.settled();
     });
@@ -115,18 +111,12 @@ export function testUpgradeOfPair(commit: string): void {
     }
 
     test('are upgraded as docs/upgrading.md describes, and each service moves at most once', async () => {
-      const document = readFileSync(`${ROOT}/docs/upgrading-older-releases.md`, 'utf8');
-      const upgrades = document.slice(document.indexOf('## Upgrade from 0.1.0'));
-      const commands = [...upgrades.matchAll(/^ {4}m1 +holdfast (.*)$/gm)];
-      expect(commands).toHaveLength(2);
-      for (const [, command = ''] of commands) await cluster.machine('m1').holdfast(command);
+      await cluster.machine('m1').holdfast('configure rsc_defaults resource-stickiness=1');
       const activeNode = await until('the address', 20_000, () => cluster.holderOf('vip'));
       const beganMs = Date.now();
       // Upgrade the idle node first, so that the active one has to continue without it.
       const idle = cluster.machines.find(({ name }) => name !== activeNode)!;
-      // A busy 0.1.0 daemon can miss the last message of its peer and then fences it, as the manual warns.
-      const fenced = await upgrade(idle, beganMs);
-      expect(fenced.filter(({ machine }) => commit !== FIRST || machine !== idle.name)).toEqual([]);
+      expect(await upgrade(idle, beganMs)).toEqual([]);
       expect(await upgrade(cluster.machine(activeNode), beganMs)).toEqual([]);
       const { servedBy, awayMs } = viewSince(cluster.observer!, beganMs);
       expect(servedBy).toHaveLength(2);

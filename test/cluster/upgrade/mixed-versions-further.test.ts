@@ -12,12 +12,11 @@ import { holdfastMariadb } from '../databases/fixtures/holdfast-mariadb.ts';
 import { holdfastPostgres } from '../databases/fixtures/holdfast-postgres.ts';
 import { PROGRAMS } from '../databases/fixtures/postgres.ts';
 import { WriteObserver } from '../databases/fixtures/write-observer.ts';
-import { FIRST, reason, restartWith, testRollingUpgrade, testUpgradeOfPair } from './mixed-suite.ts';
+import { reason, restartWith, testRollingUpgrade } from './mixed-suite.ts';
 import { buildReleased, LAST_RELEASE as LAST } from './released-version.ts';
 
 // Without timing in its settings, a new daemon must not use its own default beside released ones.
 testRollingUpgrade('default', { detectionTimeoutMs: undefined });
-testUpgradeOfPair(FIRST);
 
 const DATABASES = [
   { name: 'PostgreSQL', id: 'pg', database: holdfastPostgres, server: `${PROGRAMS}/postgres` },

@@ -12,8 +12,6 @@ import { LocalFamily } from './local-family.ts';
 import type { LocalNode, LocalRole } from './local-node.ts';
 import { PeerStandings } from './peer-standings.ts';
 
-/** Lowest feature level at which every leader, even a witness, notifies the others when to act. */
-const LEADER_DECIDES_LEVEL = 9;
 /** The number of runs of the policy engine in one step, so that many services cannot delay a heartbeat. */
 const PLANS_PER_STEP = 4;
 
@@ -102,11 +100,9 @@ export class LocalFailover implements TimedPart {
     );
     // A leader would stop what a follower has taken over beside it. Its node therefore decides for those that have a
     // lease, and joins those that have none.
-    const { isLeader, state, consensus } = this.#context.replica;
-    const isCoordinated = state.featureLevel >= LEADER_DECIDES_LEVEL;
-    const defers = isCoordinated && hasAuthority && !isLeader;
+    const { isLeader, consensus } = this.#context.replica;
+    const defers = hasAuthority && !isLeader;
     const joins =
-      isCoordinated &&
       isLeader &&
       [...peers.values()].some(({ message }) => message.mode === 'acting' && !message.isDelegated);
     // The extra timeout lets returning nodes settle their overlaps before a leader sees them and chooses differently.
@@ -116,7 +112,7 @@ export class LocalFailover implements TimedPart {
       nowMs >= this.#actsUntilMs && peers.get(consensus.leader ?? '')?.message.mode === 'acting';
     const isExpected = isImminent || absent.length > 0;
     this.#mode = nowMs < this.#actsUntilMs || isDelegated ? 'acting' : isExpected ? 'preparing' : 'idle';
-    const more = isCoordinated && (isLeader ? { holders: this.peers.holders() } : { isDelegated });
+    const more = isLeader ? { holders: this.peers.holders() } : { isDelegated };
     if (wasIdle) this.#askedMs = nowMs;
     if (this.#member.record?.witness !== false) {
       // A witness runs nothing, but as the leader it notifies the others when to act.

@@ -19,7 +19,6 @@ export {
   isMerelyExpired,
   type MemberRecord,
   mayBeReplaced,
-  POWER_ON_LEVEL,
 } from './replicated/member-record.ts';
 export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
 export {
@@ -27,11 +26,8 @@ export {
   REACHED,
   reachesObjectStore,
   STORE_ATTRIBUTE,
-  WITNESS_MARKER_LEVEL,
-  WITNESS_OBJECT_LEVEL,
 } from './replicated/object-store-reports.ts';
 export {
-  ALL_OWNERS_LEVEL,
   blocksUnprobed,
   instanceLimit,
   isLimited,
@@ -58,7 +54,7 @@ export {
   serviceKeys,
   withAgentOf,
 } from './replicated/service-identity.ts';
-export { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from './replicated/shutdown-locks.ts';
+export { isLockable, shutdownLocks } from './replicated/shutdown-locks.ts';
 export { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';
 export { MAX_STAGED_TOGETHER_CHARS } from './replicated/staged-changes.ts';
 export { UNPROBED_LEVEL } from './replicated/unprobed-resources.ts';

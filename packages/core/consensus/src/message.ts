@@ -85,7 +85,7 @@ export interface HeartbeatReply {
   readonly sentAtMs: number;
   /** The sender's last log index, on disk or not. It reveals entries lost in transit or in a crash. */
   readonly lastIndex: number;
-  /** Whether a write has been waiting for the sender's disk for an election timeout. Absent up to version 0.10.0. */
+  /** Whether a write has been waiting for the sender's disk for an election timeout. */
   readonly isDiskSlow?: boolean;
 }
 

@@ -126,7 +126,7 @@ export class ReplicatedDlm {
     };
   }
 
-  /** Returns undefined if no controller has ever registered, so that older versions can read the snapshot. */
+  /** Returns undefined if no controller has ever registered. */
   toSnapshot(): DlmSnapshot | undefined {
     if (this.#lastNodeId === 0) return undefined;
     return {

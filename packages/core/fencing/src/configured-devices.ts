@@ -26,12 +26,8 @@ export interface DeviceContext {
   readonly timeoutMs?: number;
   /** The names of the members, which need not have an entry in the configuration. */
   readonly members?: readonly string[];
-  /** False if the cluster cannot record that a host must be switched on again. Default: true. */
-  readonly maySplitReboot?: boolean;
   /** The time for date rules. Default: none applies. */
   readonly time?: RuleTime | undefined;
-  /** True if a node may be too old for rules and for the timeouts of queries, on which the turns in a tie depend. */
-  readonly mayBeOlder?: boolean;
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
@@ -44,14 +40,7 @@ const HARMLESS_ACTION = /^(on|status|monitor|list(-status)?|meta-?data|manpage|v
 /** Returns all enabled fence devices, in configuration order. */
 export function fenceDevices(
   configuration: Configuration,
-  {
-    traitsOf = traitsByName,
-    timeoutMs = DEFAULT_TIMEOUT_MS,
-    members = [],
-    maySplitReboot = true,
-    time,
-    mayBeOlder = false,
-  }: DeviceContext = {},
+  { traitsOf = traitsByName, timeoutMs = DEFAULT_TIMEOUT_MS, members = [], time }: DeviceContext = {},
 ): FenceDevice[] {
   const devices: FenceDevice[] = [];
   const resolved = ResolvedResources.of(configuration);
@@ -72,8 +61,8 @@ export function fenceDevices(
         : traitsOf(type);
     const deviceWith = (parameters: ReadonlyMap<string, string>): FenceDevice => {
       const traits = provides === 'unfencing' ? traitsWithUnfencing(type, own, parameters) : own;
-      const parts = { agent: type, traits, parameters, timeoutMs, mayBeOlder };
-      const device = { ...makeDevice(id, parts), splitsReboot: maySplitReboot && canSplitReboot(parts) };
+      const parts = { agent: type, traits, parameters, timeoutMs };
+      const device = { ...makeDevice(id, parts), splitsReboot: canSplitReboot(parts) };
       return withFixedTarget(withoutForeignPorts(device, nodes), cluster);
     };
     const variants = new Map<string, FenceDevice>();
@@ -85,7 +74,7 @@ export function fenceDevices(
       variants.set(key, variant);
       return [host, variant];
     };
-    const hasRules = !mayBeOlder && members.length > 0 && resolved.possibleParams(id).length > 1;
+    const hasRules = members.length > 0 && resolved.possibleParams(id).length > 1;
     devices.push({
       ...deviceWith(resolved.params(id)),
       ...(isUndeclared && { isUndeclared }),
@@ -112,7 +101,7 @@ function canSplitReboot({ agent, traits, parameters }: DeviceParts): boolean {
 
 function makeDevice(
   id: string,
-  { agent, traits, parameters, timeoutMs, mayBeOlder }: DeviceParts,
+  { agent, traits, parameters, timeoutMs }: DeviceParts,
 ): Omit<FenceDevice, 'splitsReboot'> {
   const hostList = readHostList(parameters.get('pcmk_host_list')).map((name) => name.toLowerCase());
   const hostMap = readHostMap(parameters.get('pcmk_host_map'));
@@ -143,8 +132,8 @@ function makeDevice(
     monitor: readAction('monitor', parameters, timeoutMs),
     tieMonitorTimeoutMs: readAction('monitor', parameters, TIE_MONITOR_TIMEOUT_MS).timeoutMs,
     questions: {
-      list: readQuery('list', parameters, mayBeOlder),
-      status: readQuery('status', parameters, mayBeOlder),
+      list: readQuery('list', parameters),
+      status: readQuery('status', parameters),
     },
     traits: isHarmless ? { ...traits, effect: 'nothing' } : traits,
     priority: readInteger(parameters.get('priority'), 0),
@@ -161,20 +150,15 @@ interface DeviceParts {
   readonly traits: FenceAgentTraits;
   readonly parameters: ReadonlyMap<string, string>;
   readonly timeoutMs: number;
-  readonly mayBeOlder: boolean;
 }
 
 /** Reads a query's settings. One attempt is the default, because the action that it precedes is retried with it. */
-function readQuery(
-  query: 'list' | 'status',
-  parameters: ReadonlyMap<string, string>,
-  mayBeOlder: boolean,
-): DeviceQuery {
+function readQuery(query: 'list' | 'status', parameters: ReadonlyMap<string, string>): DeviceQuery {
   const timeoutMs = parseDurationMs(parameters.get(`pcmk_${query}_timeout`) ?? '') ?? 0;
   return {
     agentAction: parameters.get(`pcmk_${query}_action`) ?? query,
     attempts: Math.max(1, readInteger(parameters.get(`pcmk_${query}_retries`), 1)),
-    ...(timeoutMs > 0 && !mayBeOlder && { timeoutMs }),
+    ...(timeoutMs > 0 && { timeoutMs }),
   };
 }
 

@@ -16,7 +16,6 @@ export type ProblemLevel = WarningLevel;
 /** The kind of a problem. A problem that repeats a status warning has that warning's code. */
 export type ProblemCode =
   | WarningCode
-  | 'UNKNOWN'
   | 'RESOURCE_DOWN'
   | 'RESOURCE_DEGRADED'
   | 'RESOURCE_FAILED_EARLIER'

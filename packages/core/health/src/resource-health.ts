@@ -69,7 +69,7 @@ export function isAsConfigured({ state, service }: ResourceHealth): boolean {
  * stopped, because that invites a start by hand. A blocked one still counts as `down`, so that it raises an alert.
  */
 export function mayRunUnseen({ role, nodes, blocked, failed, mayRunOn }: ResourceReport): boolean {
-  // An older leader only marks such a resource as blocked. One whose agent was never usable is also marked as failed.
+  // Such a resource may only be marked as blocked. One whose agent was never usable is also marked as failed.
   return nodes.length === 0 && (role === 'Unknown' || mayRunOn !== undefined || (blocked && !failed));
 }
 
@@ -100,7 +100,7 @@ export function isServing(instance: Instance, { suspended }: Pick<ResourceReport
   return isSteady(instance) && !instance.failed && !(suspended && instance.role === 'Promoted');
 }
 
-/** Returns the instances of a resource. Older daemons report a single role for all instances. */
+/** Returns the instances of a resource. The status of a CIB file has a single role for all instances. */
 export function instancesOf({ copies, id, nodes, role, failed }: ResourceReport): readonly CopyReport[] {
   return copies ?? nodes.map((node) => ({ id, node, role, failed }));
 }

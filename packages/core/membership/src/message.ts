@@ -5,7 +5,7 @@
  */
 export type OwnHealth = 'good' | 'late' | 'lossy' | 'isolated';
 
-/** What a node says about its own progress. All fields are absent while nothing waits, and before 0.12.0. */
+/** What a node says about its own progress. All fields are absent while nothing waits. */
 export interface OwnProgress {
   /** For how long the sender's disk has completed no write. Absent below the failure timeout. */
   readonly unwrittenMs?: number;
@@ -31,7 +31,7 @@ export interface Heartbeat extends FromIncarnation {
   /** The latest `sentAtMs` that the sender has received from the recipient on this link; -1 if none. */
   readonly echoMs: number;
   readonly health: OwnHealth;
-  /** The number of peers that the sender does not reach directly. Absent if there is none, and before 0.11.0. */
+  /** The number of peers that the sender does not reach directly. Absent if there is none. */
   readonly unreached?: number;
   readonly progress?: OwnProgress;
   /** Set if the sender does not monitor the recipient, and only answers its heartbeat. A reply gets no reply. */

@@ -1,4 +1,3 @@
-import { ALL_OWNERS_LEVEL, POWER_ON_LEVEL } from '@holdfast/cluster-state';
 import {
   type DeviceLevel,
   type FenceAction,
@@ -32,7 +31,6 @@ export class FenceSetup {
         readonly configuration: Configuration;
         readonly agents: number;
         readonly listVersion: number;
-        readonly featureLevel: number;
         readonly timeoutMs: number;
         /** The time of the reading, if it may depend on a date rule. */
         readonly nowSeconds: number | undefined;
@@ -51,14 +49,13 @@ export class FenceSetup {
   get devices(): readonly FenceDevice[] {
     const { configuration } = this.#replica.state.configuration;
     const { version, traitsOf } = this.#agents;
-    const { members, listVersion, featureLevel } = this.#replica.state;
+    const { members, listVersion } = this.#replica.state;
     const { facts, ruleTime: time } = this.#replica;
     const timeoutMs = facts.value('fencing-timeout') || optionValue('fencing-timeout', undefined);
     const before = this.#readFrom;
     if (
       before?.agents === version &&
       before.listVersion === listVersion &&
-      before.featureLevel === featureLevel &&
       before.timeoutMs === timeoutMs &&
       (before.nowSeconds === undefined || before.nowSeconds === time?.nowSeconds) &&
       hasSameDevices(before.configuration, configuration)
@@ -69,8 +66,6 @@ export class FenceSetup {
       timeoutMs,
       time,
       members: [...members.keys()],
-      maySplitReboot: featureLevel >= POWER_ON_LEVEL,
-      mayBeOlder: featureLevel < ALL_OWNERS_LEVEL,
     });
     // A rule may refer to any other rule in the configuration.
     const isTimed =
@@ -78,7 +73,7 @@ export class FenceSetup {
       ((before?.configuration === configuration && before.nowSeconds !== undefined) ||
         JSON.stringify(configuration).includes('"kind":"date"'));
     const nowSeconds = isTimed ? (time?.nowSeconds ?? 0) : undefined;
-    this.#readFrom = { configuration, agents: version, listVersion, featureLevel, timeoutMs, nowSeconds };
+    this.#readFrom = { configuration, agents: version, listVersion, timeoutMs, nowSeconds };
     if (!isTimed || serializeDevices(devices) !== serializeDevices(this.#devices)) this.#devices = devices;
     return this.#devices;
   }

@@ -14,7 +14,6 @@ export { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
 export * from './io.ts';
 export type { DrainSources, Respond } from './leader/drains.ts';
 export type { Leadership } from './leader/leadership.ts';
-export { timedMaintenanceProblem } from './leader/maintenance-expiry.ts';
 export { unlockCommands } from './leader/members/shutdown-locks.ts';
 export { demotionProblem } from './leader/members/voter-reconciler.ts';
 export {
@@ -23,10 +22,9 @@ export {
   isKnownResource,
   orderReprobe,
 } from './leader/transitions/resource-cleanup.ts';
-export { SPARSE_MESH_LEVEL } from './mesh.ts';
 export { type NodeContext, readOnly } from './node-context.ts';
 export { decodePeerEnvelope } from './peer-envelope.ts';
 export { type Authorship, authorshipOf, recordRequest } from './replicated/authorship.ts';
 export { forcedRecovery } from './replicated/forced-recovery.ts';
 export type { ClientRequests, LocalRequestParts, RequestHandlers } from './request-handlers.ts';
-export { RECORDED_TIMING_LEVEL, toleranceOf } from './timing.ts';
+export { toleranceOf } from './timing.ts';

@@ -1,9 +1,6 @@
 import type { Members } from '@holdfast/consensus';
 import type { Replica } from './replicated/replica.ts';
 
-/** Lowest feature level at which non-voters stop monitoring each other. Older nodes expect heartbeats from everyone. */
-export const SPARSE_MESH_LEVEL = 7;
-
 /**
  * Decides which nodes exchange heartbeats. A *leaf* is a node that has no vote and is not meant to get one. Two leaves
  * do not monitor each other; every other pair does. A node that has given up its vote only for a shutdown is no leaf,
@@ -75,7 +72,6 @@ export class Mesh {
   #findLeaves(): Set<string> {
     const { state, consensus } = this.#replica;
     const leaves = new Set<string>();
-    if (state.featureLevel < SPARSE_MESH_LEVEL) return leaves;
     for (const { name, voter } of state.members.values()) if (!voter) leaves.add(name);
     // A voter that is being demoted counts until that is committed. A node whose log is behind may know its leader
     // only as a leaf.

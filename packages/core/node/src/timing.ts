@@ -3,9 +3,6 @@ import type { ConsensusOptions } from '@holdfast/consensus';
 import { type ConfigurationFacts, DETECTION_TIMEOUT_MS } from '@holdfast/model';
 import type { MemberTiming } from '@holdfast/protocol';
 
-/** Lowest feature level at which the log records the timing of the cluster and of each node. */
-export const RECORDED_TIMING_LEVEL = 8;
-
 /** The number of times that a watchdog is fed within its timeout. */
 export const WATCHDOG_FEEDINGS = 8;
 
@@ -161,16 +158,15 @@ function leaseFor(detectionMs: number): number {
 
 /**
  * Returns the length of another node's lease. If the node was lost before it could record that, the longest possible
- * lease is assumed. Older versions record nothing, and require the same timing on all nodes. A node adopts a
- * longer timeout of the cluster before it records that.
+ * lease is assumed. A node adopts a longer timeout of the cluster before it records that.
  */
 export function leaseOf(
-  { members, featureLevel, timing }: Pick<ReplicatedState, 'members' | 'featureLevel' | 'timing'>,
+  { members, timing }: Pick<ReplicatedState, 'members' | 'timing'>,
   node: string,
-  own: Timing,
 ): number {
-  const assumedMs = featureLevel < RECORDED_TIMING_LEVEL ? own.detectionMs : DETECTION_TIMEOUT_MS.max;
-  return leaseFor(Math.max(members.get(node)?.detectionMs ?? assumedMs, timing.detection?.timeoutMs ?? 0));
+  return leaseFor(
+    Math.max(members.get(node)?.detectionMs ?? DETECTION_TIMEOUT_MS.max, timing.detection?.timeoutMs ?? 0),
+  );
 }
 
 /** Returns the detection timeouts of this node and of the others that may be running. */

@@ -112,13 +112,3 @@ describe('rule 26: a member of a DLM lockspace', () => {
     expect(remove()?.ok).toBe(true);
   });
 });
-
-test('the DLM is refused while a node runs a version without it', () => {
-  const world = new InMemoryWorld();
-  world.featureLevels.set('n1', 6);
-  bootCluster(world, NAMES);
-  expect(call(world, 'n2', { kind: 'dlmView' })).toMatchObject({
-    ok: false,
-    error: { code: 'REQUEST_INVALID' },
-  });
-});

@@ -3,10 +3,9 @@ import { expect, test } from 'vitest';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 
-/** Returns three voters and three non-voters, of which n1 supports only the given feature level. */
-function cluster(level: number): InMemoryWorld {
+/** Returns three voters and three non-voters. */
+function cluster(): InMemoryWorld {
   const world = new InMemoryWorld();
-  world.featureLevels.set('n1', level);
   bootCluster(world, NAMES.slice(0, 3));
   for (const name of NAMES.slice(3)) joinNonVoter(world, name, NAMES.slice(0, 3));
   world.configure('n1', { resources: [fenceDevice()] });
@@ -33,31 +32,8 @@ function vote(world: InMemoryWorld, node: string, voter: boolean): number {
   return request;
 }
 
-test('the full mesh lasts until every node is upgraded, and a node whose log lags suspects nobody', () => {
-  const world = cluster(6);
-  expect(linked(world, 'n6')).toBe('n1,n2,n3,n4,n5');
-  expect(JSON.stringify(world.answers.get(vote(world, 'n4', true)))).toContain('older version');
-  // n6 gets heartbeats, but no log entries.
-  world.decode = (to, envelope) => ({
-    ...envelope,
-    parts: envelope.parts.filter(
-      (part) =>
-        to.name !== 'n6' || part.kind !== 'consensus' || (part.body as { type: string }).type !== 'append',
-    ),
-  });
-  world.featureLevels.delete('n1');
-  world.kill('n1', false);
-  world.boot('n1');
-  world.run(10_000);
-  expect([linked(world, 'n5'), linked(world, 'n6')]).toEqual(['n1,n2,n3', 'n1,n2,n3,n4,n5']);
-  world.decode = (_to, envelope) => envelope;
-  world.run(5000);
-  expect(linked(world, 'n6')).toBe('n1,n2,n3');
-  expect(NAMES.flatMap((name) => complaints(world, name, /n[456]: /))).toEqual([]);
-});
-
 test('a non-voter that only the leader cannot reach is probed through the voters', () => {
-  const world = cluster(7);
+  const world = cluster();
   const helpers = new Set<string>();
   world.decode = (to, envelope) => {
     if (JSON.stringify(envelope).includes('"target":"n6"') && to.name !== 'n1') helpers.add(to.name);
@@ -72,7 +48,7 @@ test('a non-voter that only the leader cannot reach is probed through the voters
 });
 
 test('a leader that has just got its vote waits for its links to the non-voters', () => {
-  const world = cluster(7);
+  const world = cluster();
   world.cut('n4', 'n6');
   vote(world, 'n4', true);
   for (const name of ['n2', 'n3', 'n1']) vote(world, name, false);
@@ -84,7 +60,7 @@ test('a leader that has just got its vote waits for its links to the non-voters'
 });
 
 test('a voter that is shut down is still monitored by the non-voters, and none of them is promoted', () => {
-  const world = cluster(7);
+  const world = cluster();
   world.request('n3', { kind: 'leave', timeoutMs: 10_000 });
   world.run(5000);
   expect(world.leader()?.node?.inspect().voters).toEqual(['n1', 'n2']);
@@ -95,7 +71,7 @@ test('a voter that is shut down is still monitored by the non-voters, and none o
 });
 
 test('a non-voter does not search for other voters while it receives the heartbeats of its own', () => {
-  const world = cluster(7);
+  const world = cluster();
   const searched = () => world.host('n6').peers.filter(({ contact }) => contact === 'brief');
   // The voters are too busy to read anything, so there is neither a leader nor two-way contact.
   world.decode = (to, envelope) => (to.name < 'n4' ? { ...envelope, parts: [] } : envelope);
@@ -107,7 +83,7 @@ test('a non-voter does not search for other voters while it receives the heartbe
 });
 
 test("a non-voter's advice on a forced recovery allows for the non-voters that it cannot see", () => {
-  const world = cluster(7);
+  const world = cluster();
   for (const name of NAMES.slice(0, 3)) world.kill(name, false);
   world.run(610_000);
   expect(world.host('n6').node?.status()?.warnings.join()).toContain('stop the daemon on all nodes but one');

@@ -35,8 +35,6 @@ export interface MemberFacts {
   checksMigration(instance: string): boolean;
   /** Returns `monitor-retries`: how often a monitor that timed out is retried before it counts as failed. */
   monitorRetries(resource: string): number;
-  /** Whether every leader applies a change of a private parameter. */
-  readonly appliesPrivateChanges: boolean;
   /** The cluster option `start-failure-is-fatal`. */
   readonly startFailureIsFatal: boolean;
 }

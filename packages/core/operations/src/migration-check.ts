@@ -13,9 +13,6 @@ type Running = NonNullable<ResourceSlot['running']>;
 /** Timeout of a probe that the node runs on its own initiative, in milliseconds. */
 export const PROBE_TIMEOUT_MS = 20_000;
 
-/** Lowest feature level at which every leader understands the probe that follows a failed migration. */
-export const MIGRATION_CHECK_LEVEL = 7;
-
 /** Returns true for a failed migration step. A cancelled step is followed by a stop; an unkillable one may continue. */
 export function needsCheck({ job, failure }: Running, { opStatus, rcCode, unknown }: AgentResult): boolean {
   if (failure || unknown || opStatus === OP_STATUS.cancelled) return false;

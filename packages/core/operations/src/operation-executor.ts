@@ -554,8 +554,7 @@ export class OperationExecutor {
     }
     const ended = slot.instance;
     slot.updateInstance(running, result);
-    if (job.token && job.intervalMs === 0 && this.#facts.appliesPrivateChanges)
-      slot.confirmParameters(startedInstanceOf(job.action).parameters);
+    if (job.token && job.intervalMs === 0) slot.confirmParameters(startedInstanceOf(job.action).parameters);
     if (job.operation === 'stop' && ended && slot.instance === undefined)
       this.slots.forgetAliases(slot, ended, !this.#facts.isConfigured(slot.id));
     this.#noteActivity(slot, job, result);

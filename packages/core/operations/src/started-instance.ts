@@ -10,14 +10,11 @@ export interface StartedInstance {
   /** Set if a probe found the instance, which may then also be known here under another name. */
   readonly found?: true;
   /**
-   * Set once the instance has had the configured parameters at `PRIVATE_CHANGES_LEVEL`. Until then, a difference in a
+   * Set once the instance has had the configured parameters. Until then, a difference in a
    * private parameter may date from a release that ignored it, and an upgrade must not restart the instance for that.
    */
   readonly privateCounts?: true;
 }
-
-/** Lowest feature level at which every leader restarts an instance whose private parameter has changed. */
-export const PRIVATE_CHANGES_LEVEL = 8;
 
 /** Operations that start an instance with the configured parameters, or apply them to it. */
 export const CONFIGURING: ReadonlySet<string> = new Set(['start', 'migrate_from', 'reload-agent']);
@@ -68,8 +65,7 @@ export function withStartedParameters(
   instance: StartedInstance,
 ): GraphAction['attributes'] {
   const own = Object.entries(attributes).filter(
-    // Older leaders do not send `ownParameters`. In practice an operation's own parameters start with `OCF_`.
-    ([name]) => !isParameter(name) || ownParameters.includes(name) || name.startsWith('OCF_'),
+    ([name]) => !isParameter(name) || ownParameters.includes(name),
   );
   const given = { ...instance.parameters, ...Object.fromEntries(own) };
   if (instance.clone === undefined || (operation !== 'stop' && operation !== 'demote')) return given;

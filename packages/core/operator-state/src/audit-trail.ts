@@ -4,8 +4,6 @@ import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { changeDifference, type Touched, touchedBetween, touchedBy } from './change-difference.ts';
 import { drainAction } from './drain-lock.ts';
 
-/** Lowest feature level at which every node keeps an audit record of each change. */
-export const AUDITED_LEVEL = 2;
 /** Prefix of the audit record for a resource that was found active on two nodes. */
 export const RUNNING_TWICE = 'running-twice';
 /** Separate limits per category, so that a script's frequent changes cannot evict the record of a fencing. */

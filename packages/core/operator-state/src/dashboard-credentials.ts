@@ -72,7 +72,7 @@ export class DashboardCredentials {
     this.authority = pageAuthority;
   }
 
-  /** Returns the snapshot fields. They are omitted while empty, so that older versions can read the snapshot. */
+  /** Returns the snapshot fields. They are omitted while empty. */
   toSnapshot(): StoredCredentials {
     return {
       ...(this.#tokens.length > 0 ? { pageTokens: this.#tokens } : {}),

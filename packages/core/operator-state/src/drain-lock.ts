@@ -71,7 +71,7 @@ export class DrainLock {
     this.#aborted = new Map(aborted);
   }
 
-  /** Returns the snapshot fields. They are omitted while empty, so that older versions can read the snapshot. */
+  /** Returns the snapshot fields. They are omitted while empty. */
   toSnapshot(): DrainSnapshot {
     return {
       ...(this.#holder ? { drain: this.#holder } : {}),

@@ -2,19 +2,12 @@ import { isOwner, MAX_CLAIMS, type ReplicatedState, refusal } from '@holdfast/cl
 import type { ApiResponse, ClaimRequest } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
-/** Lowest feature level that supports claims. */
-const CLAIMS_LEVEL = 4;
 /** Maximum length of a claim's name and of its value. */
 const MAX_CHARS = 1000;
 
-/** Returns an error if the request cannot be forwarded, e.g. because an older leader would not understand it. */
-export function claimProblem(
-  { featureLevel }: ReplicatedState,
-  request: ClaimRequest,
-): ApiResponse | undefined {
+/** Returns an error if the name or the value is invalid. */
+export function claimProblem(request: ClaimRequest): ApiResponse | undefined {
   const refuse = (problem: string) => refusal('REQUEST_INVALID', { problem });
-  if (featureLevel < CLAIMS_LEVEL)
-    return refuse('some nodes run an older version that does not support claims: upgrade them first');
   if (request.name === '') return refuse('a claim requires a name');
   const longest = Math.max(request.name.length, request.value?.length ?? 0);
   if (longest > MAX_CHARS)

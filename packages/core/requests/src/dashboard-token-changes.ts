@@ -9,25 +9,13 @@ type DashboardChange = Extract<
   { kind: 'addPageToken' | 'revokePageToken' | 'pageAuthority' | 'endPageAuthority' }
 >;
 
-/** Lowest feature level that supports each kind of request. */
-const LEVELS: Readonly<Record<DashboardChange['kind'], number>> = {
-  addPageToken: 3,
-  revokePageToken: 3,
-  pageAuthority: 4,
-  endPageAuthority: 5,
-};
-
 /** Returns the log command for a change to the dashboard tokens or CA, or a response if no entry is to be written. */
 export function dashboardTokenCommand(
   { replica }: Pick<NodeContext, 'replica'>,
   request: DashboardChange,
   author: Authorship,
 ): ReplicatedCommand | ApiResponse {
-  const { featureLevel, dashboardTokens } = replica.state;
-  if (featureLevel < LEVELS[request.kind]) {
-    const problem = 'some nodes run an older version that does not support this request: upgrade them first';
-    return refusal('REQUEST_INVALID', { problem });
-  }
+  const { dashboardTokens } = replica.state;
   if (request.kind === 'addPageToken') {
     if (dashboardTokens.isFull(author.atMs)) {
       const problem = `the limit of ${MAX_TOKENS} dashboard tokens has been reached: revoke an unused one`;

@@ -1,21 +1,12 @@
-import { type ReplicatedState, refusal } from '@holdfast/cluster-state';
+import { refusal } from '@holdfast/cluster-state';
 import type { NodeContext } from '@holdfast/node';
 import type { ApiResponse, DlmRequest, DlmView } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
-/** Lowest feature level that supports the DLM. */
-const DLM_LEVEL = 7;
 /** How long a `dlmView` request waits for a change. */
 const VIEW_TIMEOUT_MS = 30_000;
 /** A node has one controller. The requests of those that have exited remain until their timeout. */
 const MAX_WAITING = 16;
-
-/** Returns an error if a request cannot be forwarded, because an older leader would not understand it. */
-export function dlmProblem({ featureLevel }: ReplicatedState): ApiResponse | undefined {
-  if (featureLevel >= DLM_LEVEL) return undefined;
-  const problem = 'some nodes run an older version that does not support the DLM: upgrade them first';
-  return refusal('REQUEST_INVALID', { problem });
-}
 
 /** Returns the log command for a controller's batch, or an error response. */
 export function dlmCommand({

@@ -7,16 +7,6 @@ import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 /** A request to mark an instance on a node as failed. */
 export type FailRequest = Extract<ApiRequest, { kind: 'fail' }>;
 
-/** Lowest feature level at which every node understands the `fail` order. */
-const FAIL_ORDER_LEVEL = 4;
-
-/** Returns an error if the feature level is too low to send a `fail` order to another node. */
-export function failOrderProblem({ replica }: NodeContext, { node }: FailRequest): ApiResponse | undefined {
-  if (replica.state.featureLevel >= FAIL_ORDER_LEVEL) return undefined;
-  const problem = `some nodes run an older version: run the command on ${node}, or upgrade them first`;
-  return refusal('REQUEST_INVALID', { problem });
-}
-
 /** Returns the error response for a `fail` request about a resource that is not running on the node. */
 export function notRunning({ resource, node }: FailRequest): ApiResponse {
   return refusal('NO_SUCH_OBJECT', { kind: 'running instance', id: `of ${resource} on ${node}` });
@@ -34,7 +24,6 @@ export function orderFailure(
   if (!history || provesStopped(history)) return notRunning(request);
   const { term } = replica.consensus;
   const order = { kind: 'records', term, order: 'fail', resource, operation: null } as const;
-  // Nodes before 0.9.0 may ignore `name`.
   outbox.send(node, { ...order, name: declarer(request) || null, value: null });
   return { ok: true, value: null };
 }

@@ -6,15 +6,6 @@ import { fencingFailure } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { commitResponse } from './commit-response.ts';
 
-/** Lowest feature level at which every leader checks whether unfencing is safe. */
-const UNFENCE_LEVEL = 8;
-
-/** Refuses a request to unfence a node that an older leader might receive. */
-export function unfencingProblem({ replica }: NodeContext): ApiResponse | undefined {
-  const problem = 'some nodes run an older version that does not support unfencing: upgrade them first';
-  return replica.state.featureLevel < UNFENCE_LEVEL ? refusal('REQUEST_INVALID', { problem }) : undefined;
-}
-
 /** Fences or unfences a node at an operator's request. Responds once the fencing is confirmed or has failed. */
 export function fenceOnRequest(
   context: NodeContext,

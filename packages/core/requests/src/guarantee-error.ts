@@ -1,6 +1,5 @@
 import { isReachable, stallOf } from '@holdfast/cluster-state';
 import {
-  AVAILABILITY_LEVEL,
   type ChangeOperation,
   ConfigurationFacts,
   findGuaranteeErrors,
@@ -15,7 +14,7 @@ import type { NodeContext } from '@holdfast/node';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
 import { decodedOperations, mentionsAny } from './staged-requests.ts';
 
-/** Refuses a change that rule 30 forbids. What an earlier version has stored may stay, so that it can be edited. */
+/** Refuses a change that rule 30 forbids. What is stored may stay, so that it can be edited. */
 export function guaranteeError(
   context: NodeContext,
   request: ApiRequest | ReadIndexRequest,
@@ -37,15 +36,6 @@ function errorOf(context: NodeContext, operations: readonly ChangeOperation[]): 
   const errors = found.filter(({ problem }) => !stored.has(problem));
   if (errors.length > 0) return findingsError(errors);
   const next = new ConfigurationFacts(proposed, facts);
-  if (state.featureLevel < AVAILABILITY_LEVEL) {
-    const id = [...next.primitives.keys()].find(
-      (each) => next.prefersAvailability(each) && !facts.prefersAvailability(each),
-    );
-    return unsupported(
-      id,
-      'guarantee=availability needs version 0.11.0 or later on all nodes; upgrade them first',
-    );
-  }
   const absent = absentHosts(context).join(', ');
   if (absent === '') return undefined;
   return unsupported(

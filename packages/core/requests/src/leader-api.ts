@@ -200,13 +200,13 @@ export class LeaderApi {
   /** Every change passes here, whichever interface it comes from. */
   #validate(leadership: Leadership, request: ApiRequest | ReadIndexRequest): ApiResponse | undefined {
     const operations = operationsOf(request);
-    const { configuration, featureLevel } = this.#context.replica.state;
+    const { configuration } = this.#context.replica.state;
     const error =
       migrationError(this.#context, request) ??
       proposalError(operations) ??
       unsafeRecoveryError(this.#context, operations) ??
       unsupportedError(configuration.configuration, operations) ??
-      secretReferenceError(request, configuration.configuration, featureLevel) ??
+      secretReferenceError(request, configuration.configuration) ??
       maskedValueError(request, configuration.configuration) ??
       guaranteeError(this.#context, request) ??
       sharedDataError(this.#context, request) ??
@@ -371,8 +371,8 @@ function afterTicketCheck({ tickets }: Leadership, respond: Respond, handle: () 
 }
 
 /**
- * Validates the operations of a change (as JSON) against rules that older versions do not have. This runs before the
- * change is proposed, not when it is applied, because all nodes must apply an entry identically.
+ * Validates the operations of a change (as JSON) against the rules that may change between versions. They cannot be
+ * checked when it is applied, because every later version must replay a stored entry with the same outcome.
  */
 function proposalError(operations: unknown): HoldfastError | undefined {
   if (!Array.isArray(operations)) return undefined;

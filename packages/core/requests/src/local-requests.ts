@@ -1,12 +1,12 @@
 import { orInternalError, refusal } from '@holdfast/cluster-state';
 import type { ClientRequests, LocalRequestParts, NodeContext } from '@holdfast/node';
-import { declarer, timedMaintenanceProblem } from '@holdfast/node';
+import { declarer } from '@holdfast/node';
 import type { ActionOutcome } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { claimProblem } from './claim-requests.ts';
-import { DlmViews, dlmProblem } from './dlm-requests.ts';
-import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';
-import { reachabilityProblem, unfencingProblem } from './fence-requests.ts';
+import { DlmViews } from './dlm-requests.ts';
+import { type FailRequest, notRunning } from './fail-requests.ts';
+import { reachabilityProblem } from './fence-requests.ts';
 import { RequestForwarder } from './request-forwarder.ts';
 
 /** Handles requests from local clients: serves those that concern only this node and forwards the rest. */
@@ -69,17 +69,10 @@ export class LocalRequests implements ClientRequests {
         if (request.lifetime !== 'reboot' || request.node !== this.#context.options.name) return undefined;
         member.setTransientAttribute(request.name, request.value, request.dampenMs);
         return { ok: true, value: null };
-      case 'change':
-        return timedMaintenanceProblem(this.#context.replica.state.featureLevel, request.change);
       case 'fail':
         return this.#fail(request);
-      case 'fence':
-        return request.action === 'on' ? unfencingProblem(this.#context) : undefined;
       case 'claim':
-        return claimProblem(this.#context.replica.state, request);
-      case 'dlm':
-      case 'dlmView':
-        return dlmProblem(this.#context.replica.state);
+        return claimProblem(request);
       case 'confirmFenced':
         return this.#confirmFenced(request);
       default:
@@ -102,7 +95,7 @@ export class LocalRequests implements ClientRequests {
   /** Marking a local instance as failed needs no leader, so only requests about other nodes are forwarded. */
   #fail(request: FailRequest): ApiResponse | undefined {
     const { options, wallMs } = this.#context;
-    if (request.node !== options.name) return failOrderProblem(this.#context, request);
+    if (request.node !== options.name) return undefined;
     const isKnown = this.#parts.member.operations.declareFailed(
       request.resource,
       declarer(request),

@@ -6,9 +6,6 @@ import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 type Request = Extract<ApiRequest, { kind: 'removeMember' | 'memberAddresses' }>;
 
-/** Lowest feature level that supports removing a node and changing its addresses. */
-const MEMBER_CHANGES_LEVEL = 2;
-
 /** Handles operator requests to remove a node or to change its addresses. */
 export class MemberChanges {
   readonly #context: NodeContext;
@@ -31,10 +28,6 @@ export class MemberChanges {
     const member = members.get(node);
     if (!member) {
       respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
-      return;
-    }
-    if (replica.state.featureLevel < MEMBER_CHANGES_LEVEL) {
-      respond(refusal('MEMBER_STAYS', { node, problem: 'some nodes run an older version' }));
       return;
     }
     const { incarnation, status } = member;

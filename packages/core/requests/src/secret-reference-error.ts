@@ -4,7 +4,6 @@ import {
   entitiesOf,
   findSecretUses,
   HoldfastError,
-  SECRET_REFERENCES_LEVEL,
   type SecretUse,
 } from '@holdfast/model';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
@@ -17,25 +16,20 @@ export function operationsOf(request: ApiRequest | ReadIndexRequest): unknown {
 }
 
 /**
- * Refuses a request that adds a reference to a secret which some node would not resolve. Values that an earlier version
- * has stored may stay, so that their resources can still be edited.
+ * Refuses a request that adds a reference to a secret which no node could resolve. What is stored may stay, so that its
+ * resource can still be edited.
  */
 export function secretReferenceError(
   request: ApiRequest | ReadIndexRequest,
   present: Configuration,
-  featureLevel: number,
 ): HoldfastError | undefined {
-  const tooEarly =
-    featureLevel < SECRET_REFERENCES_LEVEL
-      ? 'references to secrets need version 0.10.0 or later on all nodes'
-      : undefined;
   try {
-    const refused = findSecretUses(entitiesIn(request), present).filter(({ problem }) => problem ?? tooEarly);
+    const refused = findSecretUses(entitiesIn(request), present).filter(({ problem }) => problem);
     if (refused.length === 0) return undefined;
     const stored = new Set(findSecretUses(entitiesOf(present), present).map(keyOf));
     const added = refused.find((use) => !stored.has(keyOf(use)));
     if (!added) return undefined;
-    const problem = `${added.owner}: ${added.name}: ${added.problem ?? tooEarly}`;
+    const problem = `${added.owner}: ${added.name}: ${added.problem}`;
     return new HoldfastError('CONFIG_UNSUPPORTED', { problem, id: added.owner });
   } catch {
     // Malformed operations are refused later, when the whole change is decoded.

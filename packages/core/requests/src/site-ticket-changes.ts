@@ -12,8 +12,6 @@ import type { Authorship, NodeContext } from '@holdfast/node';
 import type { ApiResponse, SiteTicketChange } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
-/** Lowest feature level that supports tickets. */
-const TICKETS_LEVEL = 4;
 /** Maximum number of tickets. A site normally has only a few. */
 const MAX_TICKETS = 500;
 const MAX_ATTRIBUTES = 50;
@@ -28,11 +26,7 @@ export function siteTicketCommand(
   { id, change }: SiteTicketChange,
   author: Authorship,
 ): ReplicatedCommand | ApiResponse {
-  const { featureLevel, siteTickets } = replica.state;
-  if (featureLevel < TICKETS_LEVEL) {
-    const problem = 'some nodes run an older version that does not support tickets: upgrade them first';
-    return refusal('REQUEST_INVALID', { problem });
-  }
+  const { siteTickets } = replica.state;
   const known = siteTickets.list.find((each) => each.id === id);
   const problem = problemOf(id, change);
   if (problem !== undefined) return refusal('REQUEST_INVALID', { problem });

@@ -1,7 +1,7 @@
 import { isVotePresent, nodesWithOtherTiming, refusal, storesNothing } from '@holdfast/cluster-state';
 import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS } from '@holdfast/model';
 import type { NodeContext, Respond } from '@holdfast/node';
-import { authorshipOf, RECORDED_TIMING_LEVEL, toleranceOf } from '@holdfast/node';
+import { authorshipOf, toleranceOf } from '@holdfast/node';
 import type { ApiRequest, TimingAnswer } from '@holdfast/protocol';
 import { commitResponse } from './commit-response.ts';
 
@@ -83,8 +83,6 @@ export class TimingRequests {
 
   #problem(isDetectionNew: boolean): string | undefined {
     const { state, consensus } = this.#context.replica;
-    if (state.featureLevel < RECORDED_TIMING_LEVEL)
-      return 'some nodes run an older version; upgrade them first';
     if (this.#isProposing) return 'another change is being committed';
     if (!isDetectionNew) return undefined;
     // `leaseOf` bounds a lease by the node's record and by the newest timeout, so no change may be skipped.

@@ -8,7 +8,7 @@ import {
 } from '@holdfast/model';
 
 /**
- * Refuses operations (as JSON) that add an unsupported construct. Constructs that an earlier version has stored may
+ * Refuses operations (as JSON) that add an unsupported construct. Constructs that are stored may
  * stay, so that their resources can still be edited. The leader checks this before it proposes a change; applying the
  * log does not, because old entries must have their original outcome.
  */

@@ -2,7 +2,7 @@ import { type MemberRecord, refusal } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
 import type { NodeContext, Respond } from '@holdfast/node';
-import { authorshipOf, demotionProblem, SPARSE_MESH_LEVEL } from '@holdfast/node';
+import { authorshipOf, demotionProblem } from '@holdfast/node';
 import type { ApiRequest, MemberVoteAnswer } from '@holdfast/protocol';
 import { commitResponse } from './commit-response.ts';
 
@@ -65,7 +65,6 @@ export class VoteRequests {
   #problem(record: MemberRecord, voter: boolean): string | undefined {
     const { consensus, state } = this.#context.replica;
     const { name, status, witness, outdated, leaving } = record;
-    if (state.featureLevel < SPARSE_MESH_LEVEL) return 'some nodes run an older version; upgrade them first';
     if (state.stopAll) return 'the whole cluster is being stopped';
     const votes = findVoter(consensus.members.members, name) !== undefined;
     if (!voter && witness)

@@ -127,14 +127,6 @@ describe('a claim', () => {
     world.run(1000);
     expect(requestClaim(world, other)).toBeNull();
   });
-
-  test('is refused until all nodes support claims', () => {
-    const world = new InMemoryWorld();
-    world.featureLevels.set('n1', 3);
-    bootCluster(world, NAMES);
-    world.run(5000);
-    expect(() => requestClaim(world, 'n1', '')).toThrow('some nodes run an older version');
-  });
 });
 
 test.each([1, 2])(

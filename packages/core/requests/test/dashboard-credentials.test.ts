@@ -57,9 +57,8 @@ describe('dashboard tokens', () => {
     expect(state.dashboardTokens.list.map(({ id }) => id)).not.toContain('old');
   });
 
-  test('are created and revoked on every node, with an audit record, once all nodes support them', () => {
+  test('are created and revoked on every node, with an audit record', () => {
     const world = new InMemoryWorld();
-    world.featureLevels.set('n1', 2);
     bootCluster(world, ['n1', 'n2', 'n3']);
     const submit = (request: ApiRequest) => {
       const id = world.request('n1', request);
@@ -68,12 +67,6 @@ describe('dashboard tokens', () => {
       return answer?.ok ? 'ok' : answer?.error.code;
     };
     const add = { kind: 'addPageToken', token: tokenOf('a', 1e15), origin: 'ann', by } as const;
-    expect(submit(add)).toBe('REQUEST_INVALID');
-    world.kill('n1', false);
-    world.run(300);
-    world.featureLevels.set('n1', 3);
-    world.boot('n1');
-    expect(world.run(20_000, () => world.leader()?.node?.inspect().featureLevel === 3)).toBe(true);
     expect(submit(add)).toBe('ok');
     world.run(1000);
     for (const name of ['n1', 'n2', 'n3'])
@@ -128,9 +121,8 @@ describe('the dashboard CA', () => {
     expect(records.filter(({ action }) => action.startsWith('authority'))).toHaveLength(1);
   });
 
-  test('can be revoked and replaced before it expires, once all nodes support that', () => {
+  test('can be revoked and replaced before it expires', () => {
     const world = new InMemoryWorld();
-    for (const name of ['n1', 'n2', 'n3']) world.featureLevels.set(name, 5);
     bootCluster(world, ['n1', 'n2', 'n3']);
     const submit = (asked: ApiRequest) => {
       const id = world.request('n1', asked);
@@ -151,24 +143,13 @@ describe('the dashboard CA', () => {
         .node?.audits()
         .map(({ action }) => action),
     ).toContainEqual('authority for the certificates of the dashboard ended');
-    const state = new ReplicatedState();
-    state.featureLevel = 4;
-    state.apply(1, [{ kind: 'pageAuthority', authority: authority('k'), by, atMs: 1 }]);
-    expect(
-      dashboardTokenCommand({ replica: { state } as NodeContext['replica'] }, end, { atMs: 1 }),
-    ).toMatchObject({
-      error: { code: 'REQUEST_INVALID' },
-    });
   });
 
-  test('is stored in snapshots, is absent from older ones, and is refused until all nodes support it', () => {
+  test('is stored in snapshots, and is absent from older ones', () => {
     const state = new ReplicatedState();
     expect(state.snapshotText()).not.toContain('pageAuthority');
-    state.featureLevel = 3;
     const propose = () =>
       dashboardTokenCommand({ replica: { state } as NodeContext['replica'] }, request('k'), { atMs: 1 });
-    expect(propose()).toMatchObject({ ok: false, error: { code: 'REQUEST_INVALID' } });
-    state.featureLevel = 4;
     expect(propose()).toMatchObject({ kind: 'pageAuthority' });
     state.apply(1, [{ kind: 'pageAuthority', authority: authority('k'), by, atMs: 1 }]);
     expect(restored(state).dashboardTokens.authority).toEqual(authority('k'));

@@ -2,9 +2,8 @@ import { bootCluster, InMemoryWorld, primitive } from '@holdfast/in-memory-clust
 import { describe, expect, test } from 'vitest';
 
 /** Returns two nodes with `web` on one of them. Its monitor is hourly, so it detects no failure in a test. */
-function cluster(oldest?: number): { world: InMemoryWorld; node: string; other: string } {
+function cluster(): { world: InMemoryWorld; node: string; other: string } {
   const world = new InMemoryWorld();
-  if (oldest !== undefined) world.featureLevels.set('n1', oldest);
   bootCluster(world, ['n1', 'n2']);
   const web = primitive('web');
   const operations = web.operations.map((each) => ({ ...each, attributes: { interval: '1h' } }));
@@ -59,11 +58,5 @@ describe('a resource marked as failed by a fail request', () => {
     for (const through of [node, other])
       expect(fail(world, through, other)).toMatchObject({ ok: false, error: { code: 'NO_SUCH_OBJECT' } });
     expect(world.where('web')).toEqual([node]);
-  });
-  test('is accepted only on the node that runs it if some node is too old for the fail order', () => {
-    const { world, node, other } = cluster(3);
-    const refused = { ok: false, error: { code: 'REQUEST_INVALID' } };
-    expect(fail(world, other, node)).toMatchObject(refused);
-    expect(fail(world, node, node)).toMatchObject({ ok: true });
   });
 });

@@ -9,10 +9,10 @@ function draftOf(text: string): ConfigurationDraft {
   return draft;
 }
 
-function refusal(text: string, { level = 7, stored = '' } = {}): string | undefined {
+function refusal(text: string, { stored = '' } = {}): string | undefined {
   const present = draftOf(stored).configuration();
   const change = changeToJson(diffConfigurations(present, draftOf(text).configuration()));
-  return secretReferenceError({ kind: 'change', change, origin: 'test' }, present, level)?.message;
+  return secretReferenceError({ kind: 'change', change, origin: 'test' }, present)?.message;
 }
 
 const FILE = 'secret:file:/etc/db';
@@ -27,9 +27,8 @@ describe('a reference to a secret', () => {
     `primitive power stonith:fence_x meta provides=power params password=lrm://`,
     `alert chat webhook attributes token=${FILE} to ${FILE}`,
     `property witness-object-secret=${FILE}`,
-  ])('is accepted once all nodes resolve it: %s', (text) => {
+  ])('is accepted: %s', (text) => {
     expect(refusal(text)).toBeUndefined();
-    expect(refusal(text, { level: 6 })).toContain('need version 0.10.0 or later on all nodes');
   });
 
   test.each([
@@ -55,7 +54,7 @@ describe('a reference to a secret', () => {
 
   test('that an earlier version has stored does not block other changes of its resource', () => {
     const stored = 'primitive db ocf:x:y params password=lrm://';
-    expect(refusal(`${stored} meta target-role=Stopped`, { level: 6, stored })).toBeUndefined();
+    expect(refusal(`${stored} meta target-role=Stopped`, { stored })).toBeUndefined();
   });
 
   test('of the form lrm:// is pointed out when its resource is renamed', () => {

@@ -1,17 +1,10 @@
-import { AVAILABILITY_LEVEL, type ConfigurationFacts, type GuaranteeSplit } from '@holdfast/model';
+import type { ConfigurationFacts } from '@holdfast/model';
 import type { ResourceReport } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
 
-/** Returns which services have which guarantee. An attribute that an older version stored waits for the upgrade. */
-export function guaranteesOf({ replica }: StatusView): GuaranteeSplit {
-  const split = replica.facts.guarantees;
-  if (split.available.length === 0 || replica.state.featureLevel >= AVAILABILITY_LEVEL) return split;
-  return { available: [], exclusive: [...split.exclusive, ...split.available] };
-}
-
 /** Returns whether `some` or `all` services have `guarantee=availability`; undefined if none has. */
 export function availabilityShare(context: StatusView): 'some' | 'all' | undefined {
-  const { available, exclusive } = guaranteesOf(context);
+  const { available, exclusive } = context.replica.facts.guarantees;
   if (available.length === 0) return undefined;
   return exclusive.length === 0 ? 'all' : 'some';
 }

@@ -1,10 +1,4 @@
-import {
-  isReachable,
-  type ReadOnlyLeader,
-  reachesObjectStore,
-  storesNothing,
-  WITNESS_OBJECT_LEVEL,
-} from '@holdfast/cluster-state';
+import { isReachable, type ReadOnlyLeader, reachesObjectStore, storesNothing } from '@holdfast/cluster-state';
 import { cutsPower, type DeviceLevel, type FenceStep, levelSteps } from '@holdfast/fencing';
 import type { ClusterInformation } from '@holdfast/model';
 import { notBehindFabric, type PlannerView } from '@holdfast/planning';
@@ -223,8 +217,7 @@ export class LossForecaster {
     const { replica, witnessObjects } = this.#context;
     const { voters, object } = replica.consensus.members.members;
     const store = replica.facts.option('witness-object');
-    const isUsable =
-      store && replica.state.featureLevel >= WITNESS_OBJECT_LEVEL && !witnessObjects.problemOf(store);
+    const isUsable = store && !witnessObjects.problemOf(store);
     return {
       voters,
       present: new Set(this.#writing()),

@@ -2,9 +2,13 @@ import { type OwnRecords, possiblyActiveOn } from '@holdfast/cluster-state';
 import { ownershipSubject } from '@holdfast/model';
 import { asAdmitted, assuming, ownView, partOf } from '@holdfast/planning';
 import { readCluster } from '@holdfast/policy-engine';
-import { type ResourceReport, type StatusReport, withBundlesSplit } from '@holdfast/protocol';
+import {
+  type ResourceReport,
+  type StatusReport,
+  withBundlesJoined,
+  withBundlesSplit,
+} from '@holdfast/protocol';
 import { withGuarantees } from './guarantees.ts';
-import { joinBundles } from './joined-bundles.ts';
 import { reportResources } from './resource-reports.ts';
 import { byResource } from './resource-state-cache.ts';
 import type { StatusView } from './status-view.ts';
@@ -36,9 +40,13 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
     reasons: {},
     postponed: new Map(),
   });
-  return withGuarantees(context, joinBundles(context, reports.map(unknownUnlessActive))).map(
-    unknownUnlessActive,
-  );
+  return withGuarantees(
+    context,
+    withBundlesJoined(
+      reports.map(unknownUnlessActive),
+      context.replica.state.configuration.configuration.resources,
+    ),
+  ).map(unknownUnlessActive);
 }
 
 function unknownUnlessActive(report: ResourceReport): ResourceReport {

@@ -19,6 +19,7 @@ import {
   statusWarning,
   warningFields,
   warningsOf,
+  withBundlesJoined,
 } from '@holdfast/protocol';
 import { withBackoff } from './backoff-reports.ts';
 import { clockWarnings } from './clock-warnings.ts';
@@ -29,7 +30,6 @@ import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
 import { brokenAgentWarnings, stopFencingWarnings } from './failure-warnings.ts';
 import { availabilityShare, withGuarantees } from './guarantees.ts';
-import { joinBundles } from './joined-bundles.ts';
 import type { LeaderView } from './leader-view.ts';
 import { longestFailover } from './longest-failover.ts';
 import { withLiveMigration } from './migration-reports.ts';
@@ -230,7 +230,13 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
     ...(forecast && databases && drbd ? { forecast: withLosses(forecast, databases, drbd, untracked) } : {}),
   };
   if (!leadership) return report;
-  const joined = { ...report, resources: withGuarantees(context, joinBundles(context, report.resources)) };
+  const joined = {
+    ...report,
+    resources: withGuarantees(
+      context,
+      withBundlesJoined(report.resources, context.replica.state.configuration.configuration.resources),
+    ),
+  };
   return leadership.degradedSince.stamp(joined, context.wallMs);
 }
 

@@ -3,7 +3,7 @@ import { countVoters, majoritySize } from '@holdfast/consensus';
 import { listed } from '@holdfast/health';
 import { FAILOVER_ALTERNATIVES, namedExclusive } from '@holdfast/model';
 import { type FenceReport, type Remedy, type StatusWarning, statusWarning } from '@holdfast/protocol';
-import { availabilityShare, guaranteesOf } from './guarantees.ts';
+import { availabilityShare } from './guarantees.ts';
 import type { StatusView } from './status-view.ts';
 import { claimText } from './witness-object-warnings.ts';
 
@@ -327,7 +327,7 @@ function watchdogWarnings(context: StatusView): StatusWarning[] {
 }
 
 function exclusiveText(context: StatusView): string {
-  const named = namedExclusive(guaranteesOf(context));
+  const named = namedExclusive(context.replica.facts.guarantees);
   return named ? `exclusive resources (${named})` : 'exclusive resources';
 }
 

@@ -1,4 +1,4 @@
-import { objectStoreErrorOf, WITNESS_OBJECT_LEVEL } from '@holdfast/cluster-state';
+import { objectStoreErrorOf } from '@holdfast/cluster-state';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
 
@@ -28,10 +28,6 @@ export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
   const { members } = replica.consensus.members;
   const store = replica.facts.option('witness-object');
   if (!store || members.voters.length !== 2 || replica.consensus.leader === undefined) return [];
-  if (replica.state.featureLevel < WITNESS_OBJECT_LEVEL)
-    return [
-      statusWarning('WITNESS_OBJECT_UNUSABLE', 'The S3 tiebreaker is inactive until all nodes are upgraded.'),
-    ];
   if (members.object?.store !== store) {
     const problem = witnessObjects.problemOf(store);
     return problem === undefined

@@ -71,10 +71,6 @@ describe('the leader', () => {
     expect(propose(cluster, 'rsc_template t systemd:mariadb')).toContain('database');
   });
 
-  test('refuses the attribute until all nodes are upgraded', () => {
-    expect(propose(new CrmCluster('', NODES, 7), VIP)).toContain('needs version 0.11.0');
-  });
-
   test('lets the attribute be removed only while all nodes are online', () => {
     const cluster = new CrmCluster(`${FENCING}\n${VIP}`);
     cluster.stopDaemon('n3');

@@ -15,7 +15,6 @@ export class LeaderlessWatch {
   readonly #cluster: Cluster;
   readonly #raise: (facts: AlertFacts) => void;
   readonly #delayMs: number;
-  readonly #hasOlderNodes: () => boolean;
   /** The incarnation of each node that was reported as lost. */
   readonly #missing = new Map<string, number>();
   #timer: NodeJS.Timeout | undefined;
@@ -23,14 +22,11 @@ export class LeaderlessWatch {
   constructor(options: {
     readonly seen: Cluster;
     readonly raise: (facts: AlertFacts) => void;
-    /** Whether nodes of version 0.9.0 may be in the cluster. */
-    readonly hasOlderNodes?: () => boolean;
     /** @default 10,000 */
     readonly delayMs?: number;
   }) {
     this.#cluster = options.seen;
     this.#raise = options.raise;
-    this.#hasOlderNodes = options.hasOlderNodes ?? (() => false);
     this.#delayMs = options.delayMs ?? DELAY_MS;
   }
 
@@ -54,9 +50,7 @@ export class LeaderlessWatch {
   }
 
   #reportMissing(nodes: readonly NodeReport[]): void {
-    // An older node counts on the first of all nodes by name, whether or not that one votes.
-    const candidates = this.#hasOlderNodes() ? nodes.map((each) => ({ ...each, voter: true })) : nodes;
-    if (!reportsWithoutLeader(this.#cluster.self, candidates)) return;
+    if (!reportsWithoutLeader(this.#cluster.self, nodes)) return;
     for (const { name, state, incarnation, voter, links } of nodes) {
       // A non-voter does not monitor the other non-voters, so it cannot tell whether they are lost.
       const isMonitored = voter || links.length > 0;

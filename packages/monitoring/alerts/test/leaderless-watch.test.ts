@@ -6,7 +6,7 @@ import { LeaderlessWatch } from '../src/leaderless-watch.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function watchFrom(self: string, hasOlderNodes = false) {
+function watchFrom(self: string) {
   const told: string[] = [];
   let leader: string | null = 'n1';
   let nodes: readonly NodeReport[] = [];
@@ -17,7 +17,7 @@ function watchFrom(self: string, hasOlderNodes = false) {
   };
   const raise = ({ node: name, fields }: { node: string; fields: Readonly<Record<string, string>> }) =>
     void told.push(`${name} ${fields.desc}`);
-  const watch = new LeaderlessWatch({ seen, raise, hasOlderNodes: () => hasOlderNodes });
+  const watch = new LeaderlessWatch({ seen, raise });
   const change = async (next: string | null, states: readonly NodeReport[], waitMs: number) => {
     leader = next;
     nodes = states;
@@ -52,14 +52,8 @@ test('an election causes no alert, and only the first remaining node sends alert
   expect(second.told).toEqual([]);
 });
 
-test.each([
-  [false, []],
-  [true, ['n3 lost']],
-])(
-  'a non-voter that is first by name reports only while older nodes count on it (%s)',
-  async (isMixed, alerts) => {
-    const { told, change } = watchFrom('n1', isMixed);
-    await change(null, [node('n1', { voter: false }), node('n2'), node('n3', { state: 'unknown' })], 11_000);
-    expect(told).toEqual(alerts);
-  },
-);
+test('a non-voter that is first by name leaves the alerts to a voter', async () => {
+  const { told, change } = watchFrom('n1');
+  await change(null, [node('n1', { voter: false }), node('n2'), node('n3', { state: 'unknown' })], 11_000);
+  expect(told).toEqual([]);
+});

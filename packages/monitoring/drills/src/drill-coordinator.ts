@@ -28,8 +28,6 @@ import { probeOf, shownProbe } from './probes.ts';
 export interface DrillCoordinatorOptions {
   readonly seen: Cluster;
   readonly isLeader: () => boolean;
-  /** Returns the feature level that all nodes support. */
-  readonly featureLevel: () => number;
   /** Sends a request to another node. Rejects on timeout. */
   readonly request: Transport['request'];
   readonly monitors: OutOfBandRunner;
@@ -40,8 +38,6 @@ export interface DrillCoordinatorOptions {
   readonly logger: Logger;
 }
 
-/** Feature level from which every node, as leader, can restore the cluster after an interrupted drill. */
-const DRILLS_FEATURE_LEVEL = 3;
 const POLL_INTERVAL_MS = 5_000;
 /** Number of polls that the node running a drill may miss before the leader takes over. */
 const MAX_MISSED_POLLS = 3;
@@ -157,11 +153,7 @@ export class DrillCoordinator {
 
   /** Starts a drill, preferably run by a node that the service neither leaves nor moves to, for a client's view. */
   async #startDrill(spec: DrillWish, by: DrillAuthor): Promise<DrillAnswer> {
-    const { seen, policyWorker, featureLevel } = this.#options;
-    if (featureLevel() < DRILLS_FEATURE_LEVEL)
-      throw new HoldfastError('DRILL_REFUSED', {
-        problem: 'drills require version 0.9.0 or later on all nodes',
-      });
+    const { seen, policyWorker } = this.#options;
     const prepared = await prepareDrill(spec, by, { actions: this.#actionsFor(by), policyWorker });
     const { source, targets, forecast, id } = prepared;
     const online = seen.nodes().flatMap(({ name, online: isOnline }) => (isOnline ? [name] : []));

@@ -10,13 +10,12 @@ import { FakeCluster } from './fake-cluster.ts';
 const by = { user: 'alice', host: 'n1', command: 'holdfast drill web' };
 const wish = { resource: 'web', kind: 'move', probe: '10.0.0.1:80' } as const;
 
-function coordinatorFor(seen: FakeCluster, featureLevel = 3) {
+function coordinatorFor(seen: FakeCluster) {
   const told: DrillMessage[] = [];
   const timeoutsMs: number[] = [];
   const coordinator = new DrillCoordinator({
     seen,
     isLeader: () => true,
-    featureLevel: () => featureLevel,
     request: async ({ bytes, timeoutMs }) => {
       timeoutsMs.push(timeoutMs);
       told.push(JSON.parse(Buffer.from(bytes).toString()));
@@ -30,13 +29,6 @@ function coordinatorFor(seen: FakeCluster, featureLevel = 3) {
   });
   return { coordinator, told, timeoutsMs };
 }
-
-test('no drill starts while a node without drill support could become leader', async () => {
-  const { coordinator } = coordinatorFor(new FakeCluster('primitive web ocf:heartbeat:Dummy'), 2);
-  await expect(coordinator.submit(wish, by)).rejects.toThrow(
-    'drills require version 0.9.0 or later on all nodes',
-  );
-});
 
 test('a drill can be scheduled only for a resource, not for the id of one of its operations', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy op monitor interval=10s');

@@ -11,7 +11,6 @@ import {
   diskErrorText,
   type EarlyWarning,
   earlyWarning,
-  gossipOf,
   type Health,
   healthOf,
   statusWarnings,
@@ -178,7 +177,7 @@ export class EarlyWarningMonitor {
     const { diskError } = this.#measurements;
     if (diskError !== undefined) found.unshift({ key: 'refusal', text: diskErrorText(seen.self, diskError) });
     this.#warnings = [...found, ...agentWarnings].slice(0, MAX_TEXTS);
-    if (this.#warnings.length > 0 || before > 0) publish(WARNINGS_TOPIC, gossipOf(this.#warnings));
+    if (this.#warnings.length > 0 || before > 0) publish(WARNINGS_TOPIC, this.#warnings);
     // Health attributes raise attribute alerts, so only the findings need an alert here.
     for (const { key, text } of found)
       if (!this.#alerted.has(key))

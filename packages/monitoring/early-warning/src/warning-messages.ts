@@ -59,21 +59,12 @@ export function statusWarnings(all: readonly (EarlyWarning & { readonly node: st
   });
 }
 
-/** Returns the gossip for a node's warnings. 0.10.0 reads only the strings in it. */
-export function gossipOf(warnings: readonly EarlyWarning[]): unknown[] {
-  return warnings.flatMap((each) => [each.text, each]);
-}
-
-/** Validates a node's gossip. The warnings of a node that sends no keys share one, and thus one incident. */
+/** Validates a node's gossip. */
 export function warningsIn(payload: readonly unknown[]): EarlyWarning[] {
   const keyed = (payload as (Partial<EarlyWarning> | null)[]).filter((each): each is EarlyWarning =>
     [each?.key, each?.text, each?.manyText ?? ''].every((part) => typeof part === 'string'),
   );
   const bounded = (text: string) => text.slice(0, MAX_CHARS);
-  if (keyed.length === 0)
-    return payload.flatMap((text) =>
-      typeof text === 'string' ? [{ key: 'unknown', text: bounded(text) }] : [],
-    );
   return keyed.map(({ key, text, manyText }) => ({
     key: bounded(key),
     text: bounded(text),

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { linkMetrics } from '../../metrics/src/link-metrics.ts';
 import { EarlyWarningMonitor, WARNINGS_TOPIC } from '../src/early-warning-monitor.ts';
 import { Measurements } from '../src/measurements.ts';
-import { earlyWarning, gossipOf } from '../src/warning-messages.ts';
+import { earlyWarning } from '../src/warning-messages.ts';
 
 const MINUTE_MS = 60_000;
 const WARNING = /^n1: \d+ % of the heartbeats on link 1 to n2 are late or lost\.$/;
@@ -182,8 +182,7 @@ it('a lossy link of a voter in a large cluster gives one warning for each direct
   node.loss = 0.1;
   node.run(MINUTE_MS);
   const finding = { kind: 'loss', subject: 'link 1 to n1', outlook: { ratio: 0.18 } } as const;
-  for (const peer of peers)
-    node.monitor.onGossip(peer, WARNINGS_TOPIC, gossipOf([earlyWarning(peer, finding)]));
+  for (const peer of peers) node.monitor.onGossip(peer, WARNINGS_TOPIC, [earlyWarning(peer, finding)]);
   expect(node.monitor.warnings()).toMatchObject([
     { code: 'EARLY_WARNING', nodes: ['n1'], text: expect.stringContaining('on link 1 to many nodes') },
     { nodes: peers, text: 'Many nodes: 9 % of the heartbeats on link 1 to n1 are late or lost.' },

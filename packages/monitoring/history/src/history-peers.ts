@@ -18,17 +18,14 @@ export interface HistoryPeers {
   readonly request: Transport['request'];
 }
 
-/** Prefix of every response. A node of an older version responds without it. */
+/** Prefix of every response, which tells it from a refusal of the protocol. */
 const RESPONSE_PREFIX = 'holdfast-history 1\n';
 
 const REQUEST_TIMEOUT_MS = 5_000;
 /** Timeout of a `support` request, for which the peer has to read its log. */
 const LOG_TIMEOUT_MS = 30_000;
 
-/** Thrown when a peer runs a version that has no history. */
-export class HistoryUnsupportedError extends Error {}
-
-/** Sends a history request to a node. @throws Error on timeout; `HistoryUnsupportedError` */
+/** Sends a history request to a node. @throws Error on timeout, or if the node refuses it */
 export async function requestHistory(
   peers: HistoryPeers,
   to: string,
@@ -38,8 +35,7 @@ export async function requestHistory(
   const timeoutMs = message.kind === 'support' ? LOG_TIMEOUT_MS : REQUEST_TIMEOUT_MS;
   const response = await peers.request({ to, protocol: HISTORY_PROTOCOL, bytes, timeoutMs });
   const text = Buffer.from(response).toString('utf8');
-  if (!text.startsWith(RESPONSE_PREFIX))
-    throw new HistoryUnsupportedError(`${to} runs a version without history support`);
+  if (!text.startsWith(RESPONSE_PREFIX)) throw new Error(`${to} has refused the request`);
   return text.slice(RESPONSE_PREFIX.length);
 }
 

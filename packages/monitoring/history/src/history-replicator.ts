@@ -1,4 +1,4 @@
-import { type HistoryPeers, HistoryUnsupportedError, requestHistory } from './history-peers.ts';
+import { type HistoryPeers, requestHistory } from './history-peers.ts';
 
 /** Number of other nodes to which each local event is replicated. */
 const REPLICA_COUNT = 3;
@@ -54,12 +54,9 @@ export class HistoryReplicator {
     backlog.isSending = true;
     try {
       await requestHistory(this.#peers, peer, { kind: 'keep', lines: lines.join('') });
-    } catch (error) {
-      // Requeue the lines, unless the peer runs an older version and would reject them again with every event.
-      if (!(error instanceof HistoryUnsupportedError)) {
-        backlog.lines.unshift(...lines);
-        backlog.chars += chars;
-      }
+    } catch {
+      backlog.lines.unshift(...lines);
+      backlog.chars += chars;
     }
     backlog.isSending = false;
   }

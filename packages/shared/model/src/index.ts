@@ -50,7 +50,6 @@ export {
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
 export {
-  AVAILABILITY_LEVEL,
   fencesOnFailure,
   GUARANTEE,
   GUARANTEES,

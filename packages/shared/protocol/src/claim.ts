@@ -13,7 +13,7 @@ export interface ClaimReport {
 
 /**
  * A request to the leader about a claim. A string `value` acquires the claim or updates its value, null releases it,
- * and no value only queries it. The response is the resulting ClaimReport, or null. Requires feature level 4.
+ * and no value only queries it. The response is the resulting ClaimReport, or null.
  */
 export interface ClaimRequest {
   readonly kind: 'claim';

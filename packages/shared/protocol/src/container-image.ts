@@ -12,7 +12,7 @@ export interface ImageRequest {
 
 /** Response of POST /v1/images. */
 export interface ImageReport {
-  /** `pulling`: repeat the request to wait longer. `unknown`: the node did not respond, or runs an older version. */
+  /** `pulling`: repeat the request to wait longer. `unknown`: the node did not respond. */
   readonly state: 'present' | 'pulling' | 'failed' | 'unknown';
   /** The reason for `failed` or `unknown`. */
   readonly problem?: string;

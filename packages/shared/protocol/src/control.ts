@@ -55,7 +55,7 @@ type ApiRequestBody =
   | DrainRequest
   /**
    * Returns the latest status known to the node. `ofLeader` fetches the leader's current status, for clients that must
-   * see their own changes; a leader of version 0.1.0 rejects it. `ofSelf` is for clients that need only the local
+   * see their own changes. `ofSelf` is for clients that need only the local
    * resources, which are known even during an election; it is never sent to another node.
    */
   | { readonly kind: 'status'; readonly ofLeader?: true; readonly ofSelf?: true }
@@ -92,7 +92,7 @@ type ApiRequestBody =
       readonly resource?: string;
       readonly node?: string;
       readonly operation?: string;
-      /** Whether to also reprobe where the resource is believed stopped. Leaders of 0.1.0 ignore this. */
+      /** Whether to also reprobe where the resource is believed stopped. */
       readonly refresh?: boolean;
       readonly origin: string;
     }
@@ -118,12 +118,12 @@ type ApiRequestBody =
       /** Set if the operator starts or promotes the instance whatever the lease and the log say. */
       readonly isForced?: boolean;
     }
-  /** Marks an instance as failed so that it is recovered. Naming another node requires feature level 4. */
+  /** Marks an instance as failed so that it is recovered. */
   | { readonly kind: 'fail'; readonly resource: string; readonly node: string; readonly origin: string }
   | {
       readonly kind: 'fence';
       readonly node: string;
-      /** `on` unfences the node, and requires feature level 8. */
+      /** `on` unfences the node. */
       readonly action: 'off' | 'reboot' | 'on';
       readonly origin: string;
     }
@@ -149,9 +149,9 @@ type ApiRequestBody =
       readonly origin: string;
     }
   | { readonly kind: 'removeMember'; readonly node: string; readonly origin: string }
-  /** Gives a node a vote, or takes it. From level 7. */
+  /** Gives a node a vote, or takes it. */
   | { readonly kind: 'memberVote'; readonly node: string; readonly voter: boolean; readonly origin: string }
-  /** Changes the timing of all nodes. What is omitted stays as it is. From level 8. */
+  /** Changes the timing of all nodes. What is omitted stays as it is. */
   | {
       readonly kind: 'timing';
       readonly toleranceMs?: number;

@@ -19,7 +19,7 @@ export interface TokenRequest {
   readonly voter?: boolean;
   readonly witness?: boolean;
   readonly validMs?: number;
-  /** Number of nodes that may join with the token. Version 0.1.0 always admits one. @default 1 */
+  /** Number of nodes that may join with the token. @default 1 */
   readonly machines?: number;
   readonly origin: string;
 }
@@ -56,15 +56,15 @@ export interface DaemonReport {
   readonly clusterUuid: string | null;
   readonly startedAtMs: number;
   readonly addresses: readonly string[];
-  /** Directory of the helper commands that agents call, accessible to root. Absent in older versions. */
+  /** Directory of the helper commands that agents call, accessible to root. */
   readonly commands?: string;
   /** Whether POST /v1/development is enabled. */
   readonly development: boolean;
-  /** Connectivity to all nodes, including this one. Absent outside a cluster and in older versions. */
+  /** Connectivity to all nodes, including this one. Absent outside a cluster. */
   readonly reach?: readonly MemberReach[];
-  /** The time on which the nodes agree, in epoch milliseconds. Absent before version 0.11.0. */
+  /** The time on which the nodes agree, in epoch milliseconds. */
   readonly clusterTimeMs?: number;
-  /** The failure detector timing with which the daemon runs. Absent before version 0.10.0. */
+  /** The failure detector timing with which the daemon runs. */
   readonly timing?: MemberTiming;
 }
 
@@ -79,7 +79,7 @@ export interface MemberReach {
   readonly indirect?: true;
 }
 
-/** Protocol on which a non-voter has a voter pass a request on to another non-voter. From level 7. */
+/** Protocol on which a non-voter has a voter pass a request on to another non-voter. */
 export const RELAY_PROTOCOL = '/holdfast/relay/1';
 
 /** Body of POST /v1/agents: names like `ocf:heartbeat:IPaddr2` or `systemd:nginx`. */
@@ -101,7 +101,7 @@ export interface AgentsReport {
   readonly installed?: readonly string[];
   /** With `describe` or `check`: the nodes that did not respond, whose installed agents are therefore unknown. */
   readonly unheard?: readonly string[];
-  /** With `describe` or `check`: the agents whose metadata cannot be read; absent before version 0.12.0. */
+  /** With `describe` or `check`: the agents whose metadata cannot be read. */
   readonly unreadable?: readonly UnreadableAgent[];
 }
 
@@ -152,7 +152,7 @@ export interface MachinesRequest {
 export interface MachinesReport {
   /** Sorted by name, including the responding node. */
   readonly machines: readonly MachineReport[];
-  /** Nodes that did not respond, because they are unreachable or run version 0.1.0. */
+  /** Nodes that did not respond, because they are unreachable. */
   readonly unheard: readonly string[];
 }
 
@@ -163,20 +163,20 @@ export interface MachineFacts {
   readonly version: string;
   /** The host's wall clock in epoch milliseconds. */
   readonly wallMs: number;
-  /** How long the host and its daemon have been running; absent before version 0.12.0. */
+  /** How long the host and its daemon have been running. */
   readonly uptime?: { readonly hostMs: number; readonly daemonMs: number };
   /** The requested agents that are not installed on the host. */
   readonly missing: readonly string[];
   /** The requested agents whose systemd units are enabled on the host; only from version 0.11.0 to 0.13.0. */
   readonly enabled?: readonly string[];
-  /** What could start the requested agents' units outside the cluster; absent if unknown, and before version 0.12.0. */
+  /** What could start the requested agents' units outside the cluster; absent if unknown. */
   readonly unitRisks?: readonly UnitRisk[];
-  /** The persistence settings that Redis resources lack here; absent if none, and before version 0.12.0. */
+  /** The persistence settings that Redis resources lack here; absent if none. */
   readonly redisRisks?: readonly {
     readonly resource: string;
     readonly kind: 'appendonly' | 'appendfsync' | 'unreadable';
   }[];
-  /** The links on which the node often misses heartbeats of a peer; absent before version 0.11.0. */
+  /** The links on which the node often misses heartbeats of a peer. */
   readonly lossyLinks?: readonly { readonly peer: string; readonly link: number }[];
   /** The locally configured watchdog device and whether it exists; null if none is configured. */
   readonly watchdog: { readonly device: string; readonly present: boolean } | null;
@@ -186,21 +186,21 @@ export interface MachineFacts {
   readonly selinux?: { readonly domain: string; readonly isEnforcing: boolean };
   /** The cloud or hypervisor that the host's firmware names, and the tolerance that its pauses need in milliseconds. */
   readonly platform?: { readonly name: string; readonly toleranceMs: number };
-  /** `host:port` of the node's dashboard; absent if it has none or runs an older version. */
+  /** `host:port` of the node's dashboard; absent if it has none. */
   readonly dashboard?: string;
-  /** The node's failure detector timing; absent up to feature level 2. */
+  /** The node's failure detector timing. */
   readonly timing?: MemberTiming;
-  /** The host's IPv4 addresses, and whether a cluster link uses each; absent before version 0.11.0. */
+  /** The host's IPv4 addresses, and whether a cluster link uses each. */
   readonly addresses?: readonly { readonly cidr: string; readonly isLink: boolean }[];
-  /** The addresses in the node's settings, if the cluster contacts it at others; absent before version 0.12.0. */
+  /** The addresses in the node's settings, if the cluster contacts it at others. */
   readonly unrecordedAddresses?: readonly string[];
-  /** The nodes whose datagrams do not arrive on some link; absent before version 0.11.0. */
+  /** The nodes whose datagrams do not arrive on some link. */
   readonly noDatagramsFrom?: readonly string[];
   /** The peers that small packets of this node reach, but not those that fill its MTU. Absent before 0.13.0. */
   readonly noLargePacketsTo?: readonly string[];
-  /** The state of the secrets that the configuration refers to; absent unless requested, and before version 0.10.0. */
+  /** The state of the secrets that the configuration refers to; absent unless requested. */
   readonly secrets?: SecretsReport;
-  /** The report of a database's agent on the host's data; absent unless requested, and before version 0.11.0. */
+  /** The report of a database's agent on the host's data; absent unless requested. */
   readonly data?: string;
 }
 

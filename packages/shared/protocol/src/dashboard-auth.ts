@@ -61,7 +61,7 @@ export interface PageAuthority {
 /** Response of GET /v1/dashboard/authority: the dashboard CA without its private key. */
 export type PageAuthorityReport = Omit<PageAuthority, 'key'>;
 
-/** A request to the leader to add or revoke a dashboard token (from feature level 3), or to change the CA. */
+/** A request to the leader to add or revoke a dashboard token, or to change the CA. */
 export type PageTokenChange =
   | {
       readonly kind: 'addPageToken';
@@ -70,12 +70,12 @@ export type PageTokenChange =
       readonly by?: Author;
     }
   | { readonly kind: 'revokePageToken'; readonly id: string; readonly origin: string; readonly by?: Author }
-  /** Proposes a dashboard CA. The response is the CA in effect afterwards. Requires feature level 4. */
+  /** Proposes a dashboard CA. The response is the CA in effect afterwards. */
   | {
       readonly kind: 'pageAuthority';
       readonly authority: PageAuthority;
       readonly origin: string;
       readonly by?: Author;
     }
-  /** Deletes the dashboard CA, so that the next dashboard proposes a new one. Requires feature level 5. */
+  /** Deletes the dashboard CA, so that the next dashboard proposes a new one. */
   | { readonly kind: 'endPageAuthority'; readonly origin: string; readonly by?: Author };

@@ -103,7 +103,7 @@ export interface DlmView extends DlmState {
   readonly link: string;
 }
 
-/** The requests of a node's DLM controller. They require feature level 7. */
+/** The requests of a node's DLM controller. */
 export type DlmRequest =
   /** Returns a DlmView from the node's own state, as soon as its version exceeds `after`, or else after a timeout. */
   | { readonly kind: 'dlmView'; readonly after?: number }

@@ -17,7 +17,7 @@ export const DRAIN_STEPS = ['acquire', 'poll', 'exited', 'rebooting', 'failed', 
 /** The longest timeout of a drain: one week, in milliseconds. */
 export const MAX_DRAIN_TIMEOUT_MS = 7 * 86_400_000;
 
-/** One step of the drain of the node that receives the request. Every step may be repeated. From feature level 7. */
+/** One step of the drain of the node that receives the request. Every step may be repeated. */
 export interface DrainRequest {
   readonly kind: 'drain';
   readonly step: (typeof DRAIN_STEPS)[number];

@@ -32,7 +32,7 @@ export interface HistoryReport {
   readonly heard: readonly string[];
   /** The nodes that did not respond, or were not queried because they are offline or gone. */
   readonly unheard: readonly string[];
-  /** The `unheard` nodes whose events are replicated on other nodes. Absent in older versions. */
+  /** The `unheard` nodes whose events are replicated on other nodes. */
   readonly copied?: readonly string[];
   /** Whether older events were omitted because the response reached its size limit. */
   readonly isCut: boolean;

@@ -31,7 +31,7 @@ export interface JoinRequest {
   readonly peerId: string;
   readonly name: string;
   readonly addresses: readonly string[];
-  /** The joiner's highest feature level. A node that omits it supports at most level 2. */
+  /** The joiner's highest feature level. */
   readonly featureLevel?: number;
 }
 

@@ -19,7 +19,7 @@ export interface StoreTrial {
 export interface StoreTrialsReport {
   /** The results, sorted by node name. */
   readonly trials: readonly StoreTrial[];
-  /** Voters that did not respond, because they are unreachable or run a version before 0.9.0. */
+  /** Voters that did not respond, because they are unreachable. */
   readonly unheard: readonly string[];
 }
 

@@ -1,7 +1,7 @@
 import type { TicketChange, TicketLapse } from '@holdfast/model';
 import type { Author } from './author.ts';
 
-/** Asks the leader to change a ticket (`rsc_ticket`), or to delete it with null. Requires feature level 4. */
+/** Asks the leader to change a ticket (`rsc_ticket`), or to delete it with null. */
 export interface SiteTicketChange {
   readonly kind: 'siteTicket';
   readonly id: string;

@@ -28,14 +28,14 @@ export interface StatusReport {
   readonly lastLogEntry?: { readonly term: number; readonly index: number };
   /** Milliseconds since the leader's last report; 0 on the leader, and null if none has been received. */
   readonly ageMs: number | null;
-  /** The cluster's timing in milliseconds. Absent before version 0.11.0. */
+  /** The cluster's timing in milliseconds. */
   readonly timing?: {
     /** The longest silence for which a node is not fenced; 0 if only the detection timeout applies. */
     readonly toleranceMs: number;
     readonly detectionMs: number;
     /** Whether the cluster's detection timeout overrides the one in the nodes' settings. */
     readonly isOverridden: boolean;
-    /** Absent if the resources of some node would wait for an operator, and before version 0.12.0. */
+    /** Absent if the resources of some node would wait for an operator. */
     readonly longestFailover?: FailoverTime;
   };
   readonly nodes: readonly NodeReport[];
@@ -60,11 +60,11 @@ export interface StatusReport {
     readonly pending: number;
     readonly done: number;
   } | null;
-  /** What the leader and the responding node are waiting for; absent if nothing, and before version 0.12.0. */
+  /** What the leader and the responding node are waiting for; absent if nothing. */
   readonly waits?: readonly WaitReport[];
   /** Warnings for the operator, such as missing fencing or blocked resources. Empty if all is well. */
   readonly warnings: readonly string[];
-  /** The code, level and subjects of each warning. Version 0.9.0 omits it, so read it through `warningsOf`. */
+  /** The code, level and subjects of each warning. */
   readonly warningDetails?: readonly StatusWarning[];
   /** The subset of `warnings` that are only advice and do not indicate a current fault. */
   readonly advice?: readonly string[];
@@ -74,7 +74,7 @@ export interface StatusReport {
   readonly readiness?: readonly ReadinessReport[];
   /** The open incidents known to the responding node, oldest first; absent if there are none. */
   readonly incidents?: readonly Incident[];
-  /** The links of the responding node to the peers with which it exchanges heartbeats. Version 0.10.0 omits it. */
+  /** The links of the responding node to the peers with which it exchanges heartbeats. */
   readonly linkQuality?: readonly LinkQuality[];
 }
 
@@ -216,7 +216,7 @@ export interface RecoveryReport {
 export interface NodeReport {
   readonly name: string;
   readonly peerId: string;
-  /** The `host:port` at which the cluster contacts the node, by link number. Absent before version 0.12.0. */
+  /** The `host:port` at which the cluster contacts the node, by link number. */
   readonly addresses?: readonly string[];
   /** The addresses that the responding node was given without quorum. It uses them, and has yet to commit them. */
   readonly pendingAddresses?: readonly string[];
@@ -260,7 +260,7 @@ export interface ResourceReport {
   readonly isAgentBroken?: true;
   /** The nodes on which its process has exited while no monitor ran, as in maintenance. It may have been restarted. */
   readonly exitedOn?: readonly string[];
-  /** What it keeps when nodes lose contact (rule 30). Absent for fence devices, orphans, and before version 0.11.0. */
+  /** What it keeps when nodes lose contact (rule 30). Absent for fence devices, orphans. */
   readonly guarantee?: 'exclusivity' | 'availability';
   /** Set if it has `guarantee=availability`, is not cloned, and is reported active on several nodes. */
   readonly overlapping?: true;

@@ -77,8 +77,8 @@ export type WarningCode = keyof typeof WARNING_LEVELS;
 
 /** A status warning for programs, which should use the code, level and subjects because the text may change. */
 export interface StatusWarning {
-  /** A newer leader may send other codes. `UNKNOWN`: the sender is too old to send any. */
-  readonly code: WarningCode | 'UNKNOWN';
+  /** A newer leader may send other codes. */
+  readonly code: WarningCode;
   readonly level: WarningLevel;
   readonly nodes: readonly string[];
   readonly resources: readonly string[];
@@ -86,7 +86,7 @@ export interface StatusWarning {
   readonly text: string;
   /** The part of `text` that gives the cause, for clients that show it next to the resource. */
   readonly cause?: string;
-  /** The start of `text`, which states what is wrong. Absent if that is the whole text, or the sender is older. */
+  /** The start of `text`, which states what is wrong. Absent if that is the whole text. */
   readonly fact?: string;
   /** The sentences of `text` that say what to do, apart from `remedy`. */
   readonly advice?: string;
@@ -161,26 +161,7 @@ export function warningFields(warningDetails: readonly StatusWarning[]): Require
   };
 }
 
-/**
- * Returns the warnings of a status. `warnings` is authoritative, because a 0.9.0 daemon that relays the leader's status
- * changes that field but not `warningDetails`.
- */
-export function warningsOf({ warnings, warningDetails = [], advice = [] }: WarningFields): StatusWarning[] {
-  const details = new Map(warningDetails.map((each) => [each.text, each]));
-  return warnings.map((text) => details.get(text) ?? legacyWarning(text, advice));
-}
-
-/**
- * COMPATIBILITY with 0.9.0, which sends no codes. This is the only place that recognises a warning by its text. Only
- * one text is matched, as every other outage is also evident from `quorate`, `nodes` or `resources`.
- */
-function legacyWarning(text: string, advice: readonly string[]): StatusWarning {
-  if (text.startsWith('All resources are kept stopped')) return statusWarning('ALL_RESOURCES_STOPPED', text);
-  return {
-    code: 'UNKNOWN',
-    level: advice.includes(text) ? 'note' : 'warning',
-    nodes: [],
-    resources: [],
-    text,
-  };
+/** Returns the warnings of a status. */
+export function warningsOf({ warningDetails = [] }: WarningFields): StatusWarning[] {
+  return [...warningDetails];
 }

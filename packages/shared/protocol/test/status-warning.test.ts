@@ -16,12 +16,3 @@ test('the texts and the advice are derived from the warnings', () => {
   expect(fields).toMatchObject({ warnings: ['a', 'b'], advice: ['b'] });
   expect(warningsOf(fields)).toEqual(fields.warningDetails);
 });
-
-test('a 0.9.0 daemon that relays the status decides which warnings there are', () => {
-  const kept = statusWarning('NODE_LOST', 'kept', { nodes: ['n3'] });
-  const { warningDetails } = warningFields([statusWarning('NO_QUORUM', 'dropped'), kept]);
-  expect(warningsOf({ warnings: ['kept', 'added'], warningDetails })).toEqual([
-    kept,
-    { code: 'UNKNOWN', level: 'warning', nodes: [], resources: [], text: 'added' },
-  ]);
-});

@@ -38,10 +38,8 @@ export function shownInformation(cluster: Cluster, information: ClusterInformati
   const entries = configuration.nodes.filter(({ name }) => known.has(name));
   const leader = information.header['dc-uuid'];
   const leaderName = information.status.nodes.find(({ id }) => id === leader)?.name ?? leader;
-  // COMPATIBILITY: a leader of version 0.11.0 sends an attribute that no schema allows.
-  const { 'have-watchdog': _, ...reported } = information.header;
   const header = {
-    ...reported,
+    ...information.header,
     ...(leaderName === undefined ? {} : { 'dc-uuid': nodeNumber(cluster, leaderName) }),
     // The version must be that of the configuration shown, or a patch could be based on older content than it claims.
     ...cibHeader(cluster.configuration().counter),

@@ -75,7 +75,7 @@ export class Claims {
     this.#newest = Math.max(newestClaim, ...claims.map(({ index }) => index));
   }
 
-  /** Returns the snapshot fields. They are omitted while empty, so that older versions can read the snapshot. */
+  /** Returns the snapshot fields. They are omitted while empty. */
   toSnapshot(): ClaimsSnapshot {
     return {
       ...(this.#byName.size > 0 ? { claims: [...this.#byName.values()] } : {}),
@@ -98,7 +98,7 @@ export function claimReport(claim: Claim | undefined): ClaimReport | null {
 
 /** The fields of a snapshot that hold the claims. */
 export interface ClaimsSnapshot {
-  /** Absent when there are none, which is always so below feature level 4. */
+  /** Absent when there are none. */
   readonly claims?: readonly Claim[];
   /** Log index at which an agent last acquired a claim (a cluster-wide lock). Absent if none has since 0.10.0. */
   readonly newestClaim?: number;

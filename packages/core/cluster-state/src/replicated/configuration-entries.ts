@@ -11,24 +11,25 @@ import { assert } from '@holdfast/ports';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import type { AppliedChange, PreparedChange } from './apply-queue.ts';
 import { failed } from './command-outcome.ts';
-import { ALL_OWNERS_LEVEL } from './possibly-active.ts';
 import type { StateFields } from './state-fields.ts';
 import { UNPROBED_LEVEL } from './unprobed-resources.ts';
-import { guardUnrecordedInstances } from './unrecorded-instances.ts';
 
-/** Lowest feature level at which the state remembers the services that have lost `guarantee=availability`. */
-const WITHDRAWN_LEVEL = 9;
+/** The log entry of a change, with the rule by which its level records what the change does to running services. */
+interface Entry {
+  readonly index: number;
+  readonly track: (state: StateFields, index: number, after: Configuration) => void;
+}
 
 /** Applies a change, which may have been prepared in slices. */
 export function configure(
   state: StateFields,
-  index: number,
+  entry: Entry,
   json: unknown,
   prepared: PreparedChange,
 ): CommandOutcome {
-  if (prepared !== undefined) return preparedChange(state, index, prepared);
+  if (prepared !== undefined) return preparedChange(state, entry, prepared);
   try {
-    return configureChange(state, index, changeFromJson(json));
+    return configureChange(state, entry, changeFromJson(json));
   } catch (error) {
     if (error instanceof HoldfastError) return failed(error);
     throw error;
@@ -37,12 +38,12 @@ export function configure(
 
 function preparedChange(
   state: StateFields,
-  index: number,
+  entry: Entry,
   prepared: AppliedChange | HoldfastError,
 ): CommandOutcome {
   if (prepared instanceof HoldfastError) return failed(prepared);
   assert(prepared.before === state.configuration, 'a change must be applied to its base configuration');
-  return configured(state, index, prepared.outcome);
+  return configured(state, entry, prepared.outcome);
 }
 
 /** Stores one part of a change that is too large for one entry. */
@@ -57,31 +58,34 @@ export function stage(
 /** Applies a staged change whose parts are all present. The parts are discarded whatever the outcome. */
 export function configureStaged(
   state: StateFields,
-  index: number,
+  entry: Entry,
   command: Extract<ReplicatedCommand, { kind: 'configureStaged' }>,
   prepared: PreparedChange,
 ): CommandOutcome {
   state.staged.drop(command.id);
   assert(prepared !== undefined, 'a staged change must be prepared before it is applied');
   const next = prepared instanceof HoldfastError ? prepared : prepared.outcome;
-  if (!command.dryRun || next instanceof HoldfastError) return preparedChange(state, index, prepared);
+  if (!command.dryRun || next instanceof HoldfastError) return preparedChange(state, entry, prepared);
   return { ok: true, value: { revision: next.counter, dryRun: true } };
 }
 
 /** Applies an already decoded change to the current configuration. */
 export function configureChange(
   state: StateFields,
-  index: number,
+  entry: Entry,
   change: Parameters<typeof applyChange>[1],
 ): CommandOutcome {
-  return configured(state, index, applyChange(state.configuration, change));
+  return configured(state, entry, applyChange(state.configuration, change));
 }
 
-function configured(state: StateFields, index: number, next: ReturnType<typeof applyChange>): CommandOutcome {
+function configured(
+  state: StateFields,
+  { index, track }: Entry,
+  next: ReturnType<typeof applyChange>,
+): CommandOutcome {
   if (next instanceof HoldfastError) return failed(next);
-  if (state.featureLevel < ALL_OWNERS_LEVEL) guardUnrecordedInstances(state, index, next.configuration);
+  track(state, index, next.configuration);
   trackUnsafeRecoverySettings(state, index, next.configuration);
-  if (state.featureLevel >= WITHDRAWN_LEVEL) trackWithdrawnServices(state, index, next.configuration);
   if (state.featureLevel >= UNPROBED_LEVEL)
     state.unprobed.update(index, state.configuration.configuration, next.configuration);
   state.retired.update(state.configuration.configuration, next.configuration, state);
@@ -102,7 +106,8 @@ function trackUnsafeRecoverySettings(state: StateFields, index: number, configur
   state.unsafeKnown = false;
 }
 
-function trackWithdrawnServices(state: StateFields, index: number, after: Configuration): void {
+/** Remembers the services that lose `guarantee=availability`. */
+export function trackWithdrawnServices(state: StateFields, index: number, after: Configuration): void {
   const before = state.configuration.configuration;
   if (
     (before.resources === after.resources && before.templates === after.templates) ||

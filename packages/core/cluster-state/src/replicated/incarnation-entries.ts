@@ -206,9 +206,8 @@ export function recover(
     if (member.status === 'admitted') {
       state.updateMember(member, { status: 'lost', probed: false, leaving: false });
     }
-    // Rule 11: a watchdog timeout proves nothing to a forced majority, so clear it. Below level 2, nodes still rely on
-    // it.
-    if (state.featureLevel >= 2) state.updateMember(state.members.get(member.name)!, { watchdogMs: null });
+    // Rule 11: a watchdog timeout proves nothing to a forced majority, so clear it.
+    state.updateMember(state.members.get(member.name)!, { watchdogMs: null });
   }
   // The survivor keeps the vote that the recovery has given it, even if an operator had taken it before.
   const own = state.members.get(survivor);

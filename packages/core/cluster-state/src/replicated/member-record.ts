@@ -10,7 +10,7 @@ export interface MemberRecord {
   readonly voter: boolean;
   /**
    * Whether an operator has taken the node's vote, so that it must leave the voter list. `voter` alone does not say so,
-   * because a forced recovery makes a non-voter the only voter. From level 7.
+   * because a forced recovery makes a non-voter the only voter.
    */
   readonly isVoteTaken?: boolean;
   readonly witness: boolean;
@@ -27,9 +27,9 @@ export interface MemberRecord {
   readonly probed: boolean;
   /** The log index up to which any incarnation has made the probes that were due. From level 10. */
   readonly probedIndex?: number;
-  /** The detection timeout of this incarnation, which determines the length of its lease. From level 8. */
+  /** The detection timeout of this incarnation, which determines the length of its lease. */
   readonly detectionMs?: number;
-  /** The newest incarnation that was ordered to let its watchdog reset the host. From level 8. */
+  /** The newest incarnation that was ordered to let its watchdog reset the host. */
   readonly resetIncarnation?: number;
   /** How long after its lease the armed watchdog resets this incarnation; null if there is none (rule 11). */
   readonly watchdogMs: number | null;
@@ -44,7 +44,7 @@ export interface MemberRecord {
   readonly sinceMs?: number;
   /** Whether the node is shutting down, so that its resources move away. */
   readonly leaving: boolean;
-  /** The resources that `shutdown-lock` reserves for the node, with the epoch second of its shutdown. From level 8. */
+  /** The resources that `shutdown-lock` reserves for the node, with the epoch second of its shutdown. */
   readonly locks?: readonly { readonly resource: string; readonly sinceSeconds: number }[];
   /** Whether the node gives up its vote when it leaves (rule 13); false when the whole cluster stops. */
   readonly demote: boolean;
@@ -131,9 +131,6 @@ export interface FencingConfirmation {
   /** Why switching them on has failed. */
   readonly powerOnError?: string;
 }
-
-/** Lowest feature level at which the log records that a fenced node must be switched on. */
-export const POWER_ON_LEVEL = 8;
 
 /** Returns true if a confirmation shows that its target runs no resources, but not that the host was switched. */
 export function isMerelyExpired(confirmation: FencingConfirmation | undefined): boolean {

@@ -1,12 +1,6 @@
 import { privateAttribute } from '@holdfast/model';
 import type { ReplicatedState } from './replicated-state.ts';
 
-/** Lowest feature level that supports witness objects. */
-export const WITNESS_OBJECT_LEVEL = 6;
-
-/** Lowest feature level at which a witness object has a marker for each voter. */
-export const WITNESS_MARKER_LEVEL = 7;
-
 /** Node attribute in which a voter reports whether it reaches the object store: `REACHED`, or the error. */
 export const STORE_ATTRIBUTE = privateAttribute('witness-object');
 /** The value of `STORE_ATTRIBUTE` while the object store responds. */

@@ -1,16 +1,10 @@
 import { type ConfigurationFacts, ownershipSubject, promotedOwnership } from '@holdfast/model';
 import type { MaintenanceScope } from './maintenance-scope.ts';
-import { isMerelyExpired, type MemberRecord } from './member-record.ts';
+import type { MemberRecord } from './member-record.ts';
 import type { StateFields } from './state-fields.ts';
 
-/** Lowest feature level at which every leader records the owner of every instance and promoted role. */
-export const ALL_OWNERS_LEVEL = 8;
-
 /** The parts of the replicated state that show what a node may run. */
-export type RecordedState = Pick<
-  StateFields,
-  'members' | 'ownershipRecords' | 'recovery' | 'confirmations' | 'featureLevel' | 'unprobed'
->;
+export type RecordedState = Pick<StateFields, 'members' | 'ownershipRecords' | 'recovery' | 'unprobed'>;
 
 /** Returns on how many nodes an instance or promoted role may be active, or Infinity if on all of them. */
 export function instanceLimit(
@@ -64,26 +58,20 @@ export function blocksUnprobed({ status, witness }: MemberRecord, facts: Configu
 
 /** Returns what a node may run without an ownership record, because it was started in a way that leaves none. */
 export function omittedFromRecords(
-  { members, recovery, confirmations, featureLevel }: RecordedState,
+  { members, recovery }: RecordedState,
   facts: ConfigurationFacts,
   node: string,
 ): string[] {
   const found: string[] = [];
   const member = members.get(node);
-  if (member === undefined || member.witness) return found;
-  // An older daemon keeps its anonymous instances running beyond its watchdog timeout.
-  const outlastsWatchdog =
-    member.status === 'fenced' &&
-    member.featureLevel < ALL_OWNERS_LEVEL &&
-    isMerelyExpired(confirmations.get(node));
-  if (member.status !== 'lost' && !outlastsWatchdog) return found;
+  if (member?.status !== 'lost' || member.witness) return found;
   // A lost node may have taken these over without any record (rule 30).
   for (const [id, { prefersAvailability }] of facts.primitives) if (prefersAvailability) found.push(id);
   // A forced recovery may have discarded grants (rule 10). A node that has joined since then is not affected.
   const isBarred = recovery?.barred.includes(node) === true && (member.sinceMs ?? 0) <= recovery.atMs;
-  if (!isBarred && featureLevel >= ALL_OWNERS_LEVEL) return found;
-  for (const [id, { primitive, exclusive, promotedMax }] of facts.primitives) {
-    if (primitive.class === 'stonith' || (exclusive && !isBarred)) continue;
+  if (!isBarred) return found;
+  for (const [id, { primitive, promotedMax }] of facts.primitives) {
+    if (primitive.class === 'stonith') continue;
     found.push(id);
     if (promotedMax > 0) found.push(promotedOwnership(id));
   }

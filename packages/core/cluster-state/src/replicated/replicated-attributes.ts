@@ -31,7 +31,7 @@ export class ReplicatedAttributes {
     this.#byNode.delete(node);
   }
 
-  /** Returns the snapshot form; undefined if empty, as in clusters at level 1. */
+  /** Returns the snapshot form; undefined if empty. */
   entries(): readonly (readonly [string, OwnAttributes])[] | undefined {
     return this.#byNode.size === 0 ? undefined : [...this.#byNode];
   }

@@ -1,11 +1,20 @@
 import { revisionedConfigurationText } from '@holdfast/model';
-import { AUDITED_LEVEL, auditOf, authorOf } from '@holdfast/operator-state';
+import { auditOf, authorOf } from '@holdfast/operator-state';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
+import { replay, trackEarlierChange, wasAudited } from '../earlier/replay-rules.ts';
+import { upgradeSnapshot } from '../earlier/upgrade-snapshot.ts';
 import type { PreparedChange } from './apply-queue.ts';
 import { applyClusterTiming, NO_CLUSTER_TIMING } from './cluster-timing.ts';
 import { DONE, VOID } from './command-outcome.ts';
 import { commandText, evictLargeText } from './command-text.ts';
-import { configure, configureChange, configureStaged, stage } from './configuration-entries.ts';
+import {
+  configure,
+  configureChange,
+  configureStaged,
+  stage,
+  trackWithdrawnServices,
+} from './configuration-entries.ts';
+import { isBelowFloor } from './floor.ts';
 import {
   applyConfirmation,
   applyDlmBatch,
@@ -23,14 +32,15 @@ import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
 import { StateFields } from './state-fields.ts';
 import { rollHash } from './state-hash.ts';
 
-/** The state that every node builds from the log (DESIGN section 5). Equal index implies equal state (S5). */
+/** The state that every node builds from the log. Equal index implies equal state (S5). */
 export class ReplicatedState extends StateFields {
   /** Applies one entry, and hashes its commands and outcomes. `prepared` is its change, if that was precomputed. */
   apply(index: number, commands: readonly ReplicatedCommand[], prepared?: PreparedChange): CommandOutcome[] {
     const outcomes = commands.map((command) => {
       const before = this.configuration;
-      const outcome = this.#applyOne(index, command, prepared);
-      if (this.featureLevel >= AUDITED_LEVEL && outcome.ok && outcome.value !== 'void')
+      const apply = () => this.#applyOne(index, command, prepared);
+      const outcome = isBelowFloor(this) ? replay(this, command, apply) : apply();
+      if (wasAudited(this) && outcome.ok && outcome.value !== 'void')
         this.audits.note(command, before.configuration, this.configuration.configuration);
       return outcome;
     });
@@ -77,16 +87,10 @@ export class ReplicatedState extends StateFields {
     return `${JSON.stringify(data).slice(0, -1)}${staged},"configuration":${revisionedConfigurationText(this.configuration)}}`;
   }
 
-  restore(data: ReadSnapshot): void {
+  restore(stored: ReadSnapshot): void {
+    const data = upgradeSnapshot(stored);
     this.members.clear();
-    // Node records written by older versions lack these fields.
-    for (const member of data.members)
-      this.members.set(member.name, {
-        ...member,
-        life: member.life ?? null,
-        outdated: member.outdated ?? false,
-        watchdogRound: member.watchdogRound ?? 0,
-      });
+    for (const member of data.members) this.members.set(member.name, member);
     this.invitations.clear();
     for (const each of data.tickets) this.invitations.set(each.peerId, each);
     this.ownershipRecords.restore(data.holders);
@@ -97,7 +101,7 @@ export class ReplicatedState extends StateFields {
     this.removed.restore(data.removed);
     this.audits.restore(data.audits);
     this.attributes.restore(data.attributes);
-    this.replaced.list = data.replaced ?? [];
+    this.replaced.list = data.replaced;
     this.dashboardTokens.restore(data);
     this.siteTickets.restore(data.siteTickets);
     this.claims.restore(data);
@@ -109,10 +113,10 @@ export class ReplicatedState extends StateFields {
     this.staged.restore(data.staged);
     this.configIndex = data.configIndex;
     this.stopAll = data.stopAll;
-    this.recovery = data.recovery ?? null;
-    this.featureLevel = data.featureLevel ?? 1;
-    this.unsafeSince = data.unsafeSince ?? 0;
-    this.unsafeKnown = data.unsafeKnown ?? true;
+    this.recovery = data.recovery;
+    this.featureLevel = data.featureLevel;
+    this.unsafeSince = data.unsafeSince;
+    this.unsafeKnown = data.unsafeKnown;
     this.timing = data.timing ?? NO_CLUSTER_TIMING;
     this.withdrawn = data.withdrawn;
     this.hash = data.hash;
@@ -121,20 +125,21 @@ export class ReplicatedState extends StateFields {
   }
 
   #applyOne(index: number, command: ReplicatedCommand, prepared: PreparedChange): CommandOutcome {
+    const entry = { index, track: isBelowFloor(this) ? trackEarlierChange : trackWithdrawnServices };
     switch (command.kind) {
       case 'configure':
-        return configure(this, index, command.change, prepared);
+        return configure(this, entry, command.change, prepared);
       case 'stage':
         return stage(this, command);
       case 'configureStaged':
-        return configureStaged(this, index, command, prepared);
+        return configureStaged(this, entry, command, prepared);
       case 'unstage':
         if (this.staged.count(command.id) === command.parts) this.staged.drop(command.id);
         return DONE;
       case 'nodeAttribute':
         return configureChange(
           this,
-          index,
+          entry,
           nodeAttributeChange(this.configuration.configuration, command.node, command.name, command.value),
         );
       case 'addMember':

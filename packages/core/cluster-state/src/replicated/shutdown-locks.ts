@@ -2,9 +2,6 @@ import type { ConfigurationFacts } from '@holdfast/model';
 import type { MemberRecord } from './member-record.ts';
 import type { StateFields } from './state-fields.ts';
 
-/** Lowest feature level at which the log records shutdown locks. */
-export const SHUTDOWN_LOCK_LEVEL = 8;
-
 /** A resource that is reserved for the node on which it ran when that node began to shut down. */
 export interface ShutdownLock {
   readonly resource: string;

@@ -4,8 +4,6 @@ import { DONE, VOID } from './command-outcome.ts';
 
 type TicketCommand = Extract<ReplicatedCommand, { kind: 'siteTicket' }>;
 
-/** Feature level from which a renewal leaves no audit record. */
-const QUIET_RENEWAL_LEVEL = 7;
 /** The attributes that booth rewrites at both sites each time it renews a ticket. */
 const RENEWED: readonly string[] = ['expires', 'term'];
 
@@ -39,12 +37,11 @@ export class SiteTickets {
     return before && 'expires' in change && isRenewal(before, after) ? 'renewal' : 'change';
   }
 
-  /** Restores the tickets from a snapshot. Older snapshots have none. */
   restore(tickets: readonly TicketState[] = []): void {
     this.#tickets = tickets;
   }
 
-  /** Returns the snapshot field. It is omitted while empty, so that older versions can read the snapshot. */
+  /** Returns the snapshot field. It is omitted while empty. */
   toSnapshot(): { readonly siteTickets?: readonly TicketState[] } {
     return this.#tickets.length > 0 ? { siteTickets: this.#tickets } : {};
   }
@@ -52,12 +49,12 @@ export class SiteTickets {
 
 /** Applies the command `siteTicket`. Renewals are not audited, because they would soon displace all other records. */
 export function applyTicketChange(
-  state: { readonly siteTickets: SiteTickets; readonly featureLevel: number; memberVersion: number },
+  state: { readonly siteTickets: SiteTickets; memberVersion: number },
   command: TicketCommand,
 ): CommandOutcome {
   const effect = state.siteTickets.change(command);
   if (effect !== 'none') state.memberVersion++;
-  return effect === 'renewal' && state.featureLevel >= QUIET_RENEWAL_LEVEL ? VOID : DONE;
+  return effect === 'renewal' ? VOID : DONE;
 }
 
 function placementKey(ticket: TicketState | undefined): string {

@@ -26,38 +26,36 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot
   // The stored name for fencing confirmations.
   readonly proofs: readonly FencingConfirmation[];
   readonly audits: readonly AuditRecord[];
-  /** Absent in snapshots of version 0.1.0. */
-  readonly replaced?: readonly ReplacedIdentity[];
+  readonly replaced: readonly ReplacedIdentity[];
   // In the next two stored names, "page" means the dashboard.
-  /** Absent when there are none, which is always so below feature level 3. */
+  /** Absent when there are none. */
   readonly pageTokens?: readonly PageToken[];
-  /** Absent when there is none, which is always so below feature level 4. */
+  /** Absent when there is none. */
   readonly pageAuthority?: PageAuthority;
-  /** Absent when there are none, which is always so below feature level 4. */
+  /** Absent when there are none. */
   readonly siteTickets?: readonly TicketState[];
-  /** Absent when there are none, and before version 0.10.0. */
+  /** Absent when there are none. */
   readonly retired?: readonly Retirement[];
-  /** Absent if no DLM controller has ever registered, which is always so below feature level 7. */
+  /** Absent if no DLM controller has ever registered. */
   readonly dlm?: DlmSnapshot;
   readonly configuration: C;
   readonly configIndex: number;
   readonly stopAll: boolean;
   readonly recovery: RecoveryReport | null;
   readonly featureLevel: number;
-  /** Absent in older snapshots, which are read as 0 with `unsafeKnown` true. */
-  readonly unsafeSince?: number;
-  readonly unsafeKnown?: boolean;
-  /** Removed node names with their last incarnations. Absent when there are none. From level 2. */
+  readonly unsafeSince: number;
+  readonly unsafeKnown: boolean;
+  /** Removed node names with their last incarnations. Absent when there are none. */
   readonly removed?: readonly (readonly [string, number])[];
   /** Staged changes. Absent when there are none. */
   readonly staged?: unknown;
-  /** Transient attributes by node. Absent when there are none, which is always so below feature level 2. */
+  /** Transient attributes by node. Absent when there are none. */
   readonly attributes?: readonly (readonly [string, OwnAttributes])[];
-  /** Absent if the log has never set it. From level 8. */
+  /** Absent if the log has never set it. */
   readonly timing?: ClusterTiming;
-  /** Absent when there are none. From level 9. */
+  /** Absent when there are none. */
   readonly stopFencings?: readonly StopFencingRecord[];
-  /** Absent when there are none. From level 9. */
+  /** Absent when there are none. */
   readonly withdrawn?: StateFields['withdrawn'];
   readonly hash: string;
 }

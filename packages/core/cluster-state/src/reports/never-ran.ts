@@ -11,9 +11,6 @@ import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import { newestRecord } from './history-records.ts';
 import type { ReportedState } from './report-registry.ts';
 
-/** Lowest feature level at which a node reports which instances it knows to exist. */
-const REPORTS_INSTANCES_LEVEL = 2;
-
 /** OCF codes of an unusable agent: bad arguments, unimplemented, no permission, not installed, not configured. */
 const UNUSABLE: ReadonlySet<number> = new Set([2, 3, 4, 5, 6]);
 
@@ -27,11 +24,11 @@ const UNUSABLE: ReadonlySet<number> = new Set([2, 3, 4, 5, 6]);
  */
 export function neverRan(
   { ownershipRecords }: Pick<ReplicatedState, 'ownershipRecords'>,
-  { name, featureLevel }: Pick<MemberRecord, 'name' | 'featureLevel'>,
+  { name }: Pick<MemberRecord, 'name'>,
   { bootSince }: Pick<ReportedState, 'bootSince'>,
   history: ResourceHistory,
 ): boolean {
-  if (featureLevel < REPORTS_INSTANCES_LEVEL || history.copy !== undefined) return false;
+  if (history.copy !== undefined) return false;
   return !ownershipRecords.wasGranted(ownershipSubject(history.id).resource, name, bootSince);
 }
 
@@ -68,7 +65,7 @@ export function asNeverRan(history: ResourceHistory): ResourceHistory {
 /** Returns why the agent cannot manage a resource on a node where it never ran, or undefined if it can. */
 export function whyUnusable(
   state: Pick<ReplicatedState, 'ownershipRecords'>,
-  member: Pick<MemberRecord, 'name' | 'featureLevel'>,
+  member: Pick<MemberRecord, 'name'>,
   entry: Pick<ReportedState, 'bootSince'>,
   history: ResourceHistory,
 ): string | undefined {

@@ -371,8 +371,8 @@ function warningConditions(
   affected: ReadonlySet<string>,
 ): Condition[] {
   const { code, level, nodes, resources } = warning;
-  const wait = code === 'UNKNOWN' ? undefined : WARNING_WAITS[code];
-  if (code === 'UNKNOWN' || wait === undefined || wait === 'never') return [];
+  const wait = WARNING_WAITS[code];
+  if (wait === undefined || wait === 'never') return [];
   // NODE_DOWN does not say that the node's locks block the others, whereas FENCING_FAILED is already critical.
   const explains = (node: NodeReport) =>
     code === 'DLM_MEMBER_OFFLINE' ? awaitsFencing(node, status) : node.state !== 'online';

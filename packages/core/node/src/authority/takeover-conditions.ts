@@ -3,11 +3,6 @@ import type { Uses } from '../node-context.ts';
 
 type Context = Uses<'options' | 'replica' | 'fenceSetup'>;
 
-/** Lowest feature level at which a forced recovery clears the watchdog timeouts recorded in the log. */
-const RECOVERY_CLEARS_WATCHDOGS_LEVEL = 2;
-/** Lowest feature level at which `unsafe-recovery` is suspended while the cluster is in maintenance. */
-const UNSAFE_SUSPENDED_LEVEL = 7;
-
 /**
  * The conditions under which other nodes may take over this node's resources (rule 15). If a takeover needs a
  * confirmation from a power fence device or an operator, stopping the resources here gains nothing: it only takes the
@@ -25,15 +20,14 @@ export class TakeoverConditions {
    * without this node: one of two voters continues alone only after another kind of confirmation.
    */
   get watchdogCounts(): boolean {
-    const { consensus, state } = this.#context.replica;
-    return !consensus.isIndispensable || state.featureLevel < RECOVERY_CLEARS_WATCHDOGS_LEVEL;
+    return !this.#context.replica.consensus.isIndispensable;
   }
 
   /** Whether other nodes recover resources as soon as this node's lease has expired (the opt-out of rule 17). */
   get withoutConfirmation(): boolean {
-    const { consensus, facts, state } = this.#context.replica;
+    const { consensus, facts } = this.#context.replica;
     if (!facts.value('unsafe-recovery') || consensus.isIndispensable) return false;
-    return facts.unsafeRecoverySettings !== null || state.featureLevel < UNSAFE_SUSPENDED_LEVEL;
+    return facts.unsafeRecoverySettings !== null;
   }
 
   /** Whether other nodes may take over without fencing, or after fencing that leaves this node running. */

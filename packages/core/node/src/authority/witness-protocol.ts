@@ -72,7 +72,7 @@ function* claim(object: WitnessObject, client: WitnessClient): WitnessExchange {
   if (owner !== client.self) return { owner };
   const other = voters?.find((voter) => voter !== client.self);
   if (other === undefined) {
-    // Feature level 6 has no markers, so safety depends on the conditional create alone. Check that a second one fails.
+    // An object without markers depends on the conditional create alone. Check that a second one fails.
     const [again] = yield* send([{ method: 'create', name, body }]);
     return again?.status === 'exists' ? { owner } : { problem: IGNORES_CONDITION };
   }

@@ -3,7 +3,6 @@ import { isPresent } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { Uses } from '../node-context.ts';
-import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 
 type Context = Uses<
   'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'
@@ -27,9 +26,7 @@ export class LeaderPlacement implements TimedPart {
 
   advance(): void {
     const { replica, membership, nowMs, timing, outbox, timers } = this.#context;
-    const { consensus, state } = replica;
-    // Older nodes do not say which peers they miss.
-    if (state.featureLevel < RECORDED_TIMING_LEVEL) return;
+    const { consensus } = replica;
     const isWitness = findVoter(consensus.members.members, consensus.self)?.witness === true;
     this.#keepsLeadership = isWitness && this.#isBetterThanDataVoters();
     consensus.keepLeadership(this.#keepsLeadership, nowMs);

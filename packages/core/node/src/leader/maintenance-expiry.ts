@@ -1,20 +1,15 @@
-import { refusal } from '@holdfast/cluster-state';
 import {
   changeToJson,
   diffConfigurations,
-  MAINTENANCE_UNTIL,
   maintenanceTimers,
   timerDueMs,
   withMaintenanceEnded,
 } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import type { ApiResponse } from '@holdfast/protocol';
 import type { Uses } from '../node-context.ts';
 
 type Context = Uses<'options' | 'timing' | 'timers' | 'replica' | 'nowMs' | 'wallMs'>;
 
-/** Lowest feature level at which every leader ends a timed maintenance. */
-const TIMED_MAINTENANCE_LEVEL = 7;
 /** Minimum time between two attempts, as a concurrent change may void one. Milliseconds. */
 const RETRY_MS = 1000;
 
@@ -43,18 +38,9 @@ export class MaintenanceExpiry {
 
   #dueMs(): number {
     const { replica, nowMs, wallMs } = this.#context;
-    if (replica.state.featureLevel < TIMED_MAINTENANCE_LEVEL) return NEVER;
     let dueMs = NEVER;
     for (const timer of maintenanceTimers(replica.state.configuration.configuration))
       dueMs = Math.min(dueMs, timerDueMs(timer));
     return dueMs === NEVER ? NEVER : Math.max(this.#notBeforeMs, nowMs + Math.max(0, dueMs - wallMs));
   }
-}
-
-/** Refuses a change that sets a timer while the leader may be a version that would never end the maintenance. */
-export function timedMaintenanceProblem(featureLevel: number, change: unknown): ApiResponse | undefined {
-  if (featureLevel >= TIMED_MAINTENANCE_LEVEL) return undefined;
-  if (!JSON.stringify(change ?? null).includes(`"name":"${MAINTENANCE_UNTIL}"`)) return undefined;
-  const problem = 'some nodes run an older version that cannot end maintenance by itself: upgrade them first';
-  return refusal('REQUEST_INVALID', { problem });
 }

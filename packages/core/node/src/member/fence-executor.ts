@@ -1,4 +1,4 @@
-import { type OwnRecords, POWER_ON_LEVEL } from '@holdfast/cluster-state';
+import type { OwnRecords } from '@holdfast/cluster-state';
 import {
   type AgentCommand,
   canConfirm,
@@ -88,7 +88,6 @@ export class FenceExecutor {
 
   #sendNotice(run: FencingNote): void {
     const { replica, outbox, options } = this.#context;
-    if (replica.state.featureLevel < POWER_ON_LEVEL) return;
     for (const { name } of replica.consensus.members.members.voters)
       if (name !== options.name) outbox.send(name, { kind: 'rebootNotice', run });
   }

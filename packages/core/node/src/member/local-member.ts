@@ -1,13 +1,7 @@
 import { isBelowFloor, type MemberRecord, type QuorumLossAction } from '@holdfast/cluster-state';
 import { type EndingTimeout, type GraphAction, ownershipSubject } from '@holdfast/model';
 import type { MemberFacts, PersistedNodeState, Runner } from '@holdfast/operations';
-import {
-  currentMeta,
-  MIGRATION_CHECK_LEVEL,
-  OperationExecutor,
-  PRIVATE_CHANGES_LEVEL,
-  withAgentMeta,
-} from '@holdfast/operations';
+import { currentMeta, OperationExecutor, withAgentMeta } from '@holdfast/operations';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
@@ -23,7 +17,6 @@ import {
   whyNotGranted,
 } from '../permissions/may-start.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
-import { RECORDED_TIMING_LEVEL } from '../timing.ts';
 import { FenceExecutor } from './fence-executor.ts';
 import { InPlaceRestart } from './in-place-restart.ts';
 import { QuorumLoss } from './quorum-loss.ts';
@@ -174,21 +167,15 @@ export class LocalMember implements MemberFacts {
   }
 
   checksMigration(instance: string): boolean {
-    const { state, facts } = this.#context.replica;
-    return state.featureLevel >= MIGRATION_CHECK_LEVEL && facts.primitives.get(instance)?.exclusive === true;
+    return this.#context.replica.facts.primitives.get(instance)?.exclusive === true;
   }
 
   get startFailureIsFatal(): boolean {
     return this.#context.replica.facts.value('start-failure-is-fatal');
   }
 
-  get appliesPrivateChanges(): boolean {
-    return this.#context.replica.state.featureLevel >= PRIVATE_CHANGES_LEVEL;
-  }
-
   notGranted(action: GraphAction): string | null {
-    const { facts, state } = this.#context.replica;
-    return whyNotGranted(state, facts, this, action);
+    return whyNotGranted(this.#context.replica.state, this, action);
   }
 
   hasRivals(action: GraphAction): boolean {
@@ -211,7 +198,7 @@ export class LocalMember implements MemberFacts {
     return this.#quorumLoss.action;
   }
 
-  /** Whether a leader has admitted the current incarnation (rule 6). */
+  /** Whether a leader has admitted the current incarnation (rule 6). An admission below the floor permits nothing. */
   get admitted(): boolean {
     return isAdmitted(this.record, this.incarnation) && !isBelowFloor(this.#context.replica.state);
   }
@@ -469,7 +456,7 @@ export class LocalMember implements MemberFacts {
   /** Finds the instances from before an upgrade that have the configured parameters, so that later changes count. */
   #confirmParameters(): void {
     const { state, facts } = this.#context.replica;
-    if (this.#confirmedIndex === state.configIndex || !this.admitted || !this.appliesPrivateChanges) return;
+    if (this.#confirmedIndex === state.configIndex || !this.admitted) return;
     this.#confirmedIndex = state.configIndex;
     for (const slot of this.operations.slots.all()) {
       if (slot.instance === undefined || slot.instance.privateCounts) continue;
@@ -521,11 +508,7 @@ export class LocalMember implements MemberFacts {
 
   /** Whether the log lacks this incarnation's watchdog timeout or detection timeout. */
   get #mustAnnounce(): boolean {
-    const { replica, timing } = this.#context;
-    if (this.#watchdog.mustAnnounce) return true;
-    return (
-      replica.state.featureLevel >= RECORDED_TIMING_LEVEL && this.record?.detectionMs !== timing.detectionMs
-    );
+    return this.#watchdog.mustAnnounce || this.record?.detectionMs !== this.#context.timing.detectionMs;
   }
 
   /** An older leader below the floor would give this node work. A leader admits itself first, which shows its level. */

@@ -151,7 +151,7 @@ export class WatchdogController {
     }
     if (this.#device !== 'armed') return;
     const timeoutToAnnounce = wantedMs === this.#requestedMs ? this.#effectiveMs() : null;
-    // A forced recovery, and some changes below feature level 8, withdraw the timeout. It is then announced again.
+    // A forced recovery withdraws the timeout. It is then announced again.
     const record = this.#hooks.record();
     if (!this.mustAnnounce) this.#promisedMs = record?.watchdogMs ?? NEVER;
     const isWithdrawn =

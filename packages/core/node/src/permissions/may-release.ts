@@ -33,12 +33,11 @@ export function assessReportedStop(
 export function stoppedByWatchdogMs(
   state: ReplicatedState,
   { name, watchdogMs }: { readonly name: string; readonly watchdogMs: number },
-  timing: Timing,
   { sinceMs, acknowledgedMs }: { readonly sinceMs: number; readonly acknowledgedMs?: number },
 ): number {
   const beganMs = acknowledgedMs ?? sinceMs;
   assert(beganMs > -NEVER, 'a watchdog counts only from a known time (rule 11)', { name });
-  return (acknowledgedMs ?? sinceMs + leaseOf(state, name, timing)) + 2 * watchdogMs;
+  return (acknowledgedMs ?? sinceMs + leaseOf(state, name)) + 2 * watchdogMs;
 }
 
 /** The leader's term, on its own clock. */
@@ -68,5 +67,5 @@ export function stoppedWithoutFencingMs(
   // A voter that has just restarted uses the timeout of its settings until it has applied the cluster's.
   const isUnknown = isEarly || state.timing.detection !== undefined;
   const earlierMs = sinceMs - (isUnknown ? 0 : 0.7 * shortestMs);
-  return Math.max(earlierMs, newestGrantMs) + leaseOf(state, name, timing) + allowanceMs;
+  return Math.max(earlierMs, newestGrantMs) + leaseOf(state, name) + allowanceMs;
 }

@@ -1,5 +1,4 @@
 import {
-  ALL_OWNERS_LEVEL,
   blocksUnprobed,
   instanceLimit,
   isAbsent,
@@ -42,8 +41,7 @@ export function whyNoAuthority(
 
 /** Returns why a node's own log does not let it start, promote or migrate an instance, or null (S2). */
 export function whyNotGranted(
-  state: Pick<ReplicatedState, 'holders' | 'featureLevel'>,
-  facts: ConfigurationFacts,
+  state: Pick<ReplicatedState, 'holders'>,
   self: Self,
   action: GraphAction,
 ): string | null {
@@ -51,10 +49,6 @@ export function whyNotGranted(
   assert(STARTING.has(operation), 'only an operation that starts needs a grant', { operation });
   const instance = requiredOwnership(action);
   if (instance === undefined) return null;
-  // An older leader starts some clone instances without a grant, so only a grant to another node rules one out.
-  const isCloned = facts.primitives.get(ownershipSubject(instance).resource)?.exclusive === false;
-  const isAssigned = facts.isExclusive(instance) && state.holders.has(instance);
-  if (state.featureLevel < ALL_OWNERS_LEVEL && isCloned && !isAssigned) return null;
   const owner = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? self.name) : self.name;
   const granted = (state.holders.get(instance) ?? []).some(
     ({ node, incarnation }) => node === owner && (owner !== self.name || incarnation === self.incarnation),

@@ -1,4 +1,3 @@
-import { AUDITED_LEVEL } from '@holdfast/operator-state';
 import type { ApiRequest, Author } from '@holdfast/protocol';
 import type { Uses } from '../node-context.ts';
 
@@ -14,9 +13,9 @@ export interface Authorship {
   readonly privateNames?: readonly string[];
 }
 
-/** Returns the authorship for a log entry. The author is omitted below the feature level that supports it. */
-export function authorshipOf({ replica, wallMs: atMs }: Context, request: ApiRequest): Authorship {
-  const by = replica.state.featureLevel >= AUDITED_LEVEL ? readAuthor(request.by) : undefined;
+/** Returns the authorship for a log entry. */
+export function authorshipOf({ wallMs: atMs }: Pick<Context, 'wallMs'>, request: ApiRequest): Authorship {
+  const by = readAuthor(request.by);
   const names: readonly unknown[] = Array.isArray(request.privateNames) ? request.privateNames : [];
   const privateNames = names.filter((name) => typeof name === 'string');
   return { ...(by && { by }), atMs, ...(privateNames.length > 0 && { privateNames }) };

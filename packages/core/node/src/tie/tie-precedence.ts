@@ -1,6 +1,6 @@
-import { ALL_OWNERS_LEVEL, isLimited } from '@holdfast/cluster-state';
+import { isLimited } from '@holdfast/cluster-state';
 import { type DeviceLevel, headStartMs, tieTurnMs } from '@holdfast/fencing';
-import { isTrue, ownershipSubject, plainValue, ResolvedResources, scoreOr } from '@holdfast/model';
+import { isTrue, ownershipSubject, plainValue, scoreOr } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { Uses } from '../node-context.ts';
 import { detectionTimeouts } from '../timing.ts';
@@ -64,11 +64,9 @@ export function tieTurn(
   const { lastIndex, commitIndex } = replica.consensus;
   const preference = whyPeerIsPreferred(context, peer, wasLeader);
   const isFirst = preference === undefined;
-  // An older leader takes turn 1 whenever it is not first.
-  const mayBeOlder = replica.state.featureLevel < ALL_OWNERS_LEVEL;
   let turn = isFirst ? 0 : 1;
-  if (!wasLeader && lastIndex > commitIndex) turn = mayBeOlder ? 2 : 1;
-  if (wasLeader && !isFirst && lastIndex > settledIndex && !mayBeOlder) turn = 2;
+  if (!wasLeader && lastIndex > commitIndex) turn = 1;
+  if (wasLeader && !isFirst && lastIndex > settledIndex) turn = 2;
   // The peer may not know that this node yields, so the penalty must exceed every turn that the peer can choose.
   const yielding = [
     autonomy.yieldsInTie && 'this node is shutting down',
@@ -114,16 +112,11 @@ function whyPeerIsPreferred(context: Context, peer: string, wasLeader: boolean):
   const { replica, options, fenceSetup } = context;
   const { state, facts } = replica;
   const { holders, ownershipRecords, members } = state;
-  // Both nodes must reach the same result. An older peer counts every record, and reads no template, default or rule.
-  const mayBeOlder = state.featureLevel < ALL_OWNERS_LEVEL;
-  const resolved = mayBeOlder
-    ? ResolvedResources.of({ ...state.configuration.configuration, templates: [], resourceDefaults: [] })
-    : facts.resolved;
   const weights = new Map([options.name, peer].map((name) => [name, { importance: 0, count: 0 }]));
   for (const [ownershipName, owners] of holders) {
-    if (!mayBeOlder && !isLimited(state, facts, ownershipName)) continue;
+    if (!isLimited(state, facts, ownershipName)) continue;
     const { resource, promotedRole } = ownershipSubject(ownershipName);
-    const priority = scoreOr(resolved.meta(resource).get('priority'), 0);
+    const priority = scoreOr(facts.resolved.meta(resource).get('priority'), 0);
     // As in Pacemaker's `priority-fencing-delay`, a promoted instance adds 1 unless its priority is 0.
     const importance = priority + (promotedRole && priority !== 0 ? 1 : 0);
     for (const { node } of owners) {
@@ -137,8 +130,8 @@ function whyPeerIsPreferred(context: Context, peer: string, wasLeader: boolean):
   // The first criterion that differs decides, and the higher value goes first.
   const criteria: readonly (readonly [string, (name: string) => number | boolean])[] = [
     ['is not shutting down', (name) => members.get(name)?.leaving !== true],
-    ['is not in standby', (name) => mayBeOlder || !isBeingVacated(context, name)],
-    ['runs resources', (name) => !mayBeOlder && ownershipRecords.mayHold(name)],
+    ['is not in standby', (name) => !isBeingVacated(context, name)],
+    ['runs resources', (name) => ownershipRecords.mayHold(name)],
     ['runs resources of a higher priority', (name) => weights.get(name)?.importance ?? 0],
     ['runs exclusive resources', (name) => countOf(name) > 0],
     ['has the longer pcmk_delay_base', (name) => headStartMs(fenceSetup.devices, name)],

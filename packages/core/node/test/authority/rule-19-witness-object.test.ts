@@ -13,9 +13,8 @@ class Pair extends InMemoryWorld {
   /** Nodes that cannot reach the object store. */
   readonly unserved = new Set<string>();
 
-  constructor(featureLevel?: number) {
+  constructor() {
     super();
-    if (featureLevel) this.featureLevels.set('n1', featureLevel).set('n2', featureLevel);
     this.onOutput = (host, output) => {
       if (output.kind !== 'witnessObject') return;
       const { action, object } = output.question;
@@ -62,8 +61,8 @@ class Pair extends InMemoryWorld {
 }
 
 /** Returns a pair in which n1 lost power, and n2 won the tie and took over. The link stays cut. */
-function afterTie(featureLevel?: number): Pair {
-  const pair = new Pair(featureLevel);
+function afterTie(): Pair {
+  const pair = new Pair();
   pair.cut('n1', 'n2');
   pair.kill('n1', true);
   pair.run(20_000);
@@ -72,18 +71,15 @@ function afterTie(featureLevel?: number): Pair {
 }
 
 describe('rule 19: when the object store loses the witness objects', () => {
-  test.each([7, 6])(
-    'a loser that boots alone waits, even if the winner cannot restore them (level %i)',
-    (level) => {
-      const pair = afterTie(level);
-      pair.unserved.add('n2');
-      pair.objects.clear();
-      pair.boot('n1');
-      pair.run(610_000);
-      expect([pair.soleVoters(), pair.where('db')]).toEqual([['n2'], ['n2']]);
-      expect(pair.warnings('n1')).toContain('holdfast cluster recover --survivor n1');
-    },
-  );
+  test('a loser that boots alone waits, even if the winner cannot restore them', () => {
+    const pair = afterTie();
+    pair.unserved.add('n2');
+    pair.objects.clear();
+    pair.boot('n1');
+    pair.run(610_000);
+    expect([pair.soleVoters(), pair.where('db')]).toEqual([['n2'], ['n2']]);
+    expect(pair.warnings('n1')).toContain('holdfast cluster recover --survivor n1');
+  });
 
   test('after a tie, the winner writes them again and warns, even after its own restart', () => {
     const pair = afterTie();
@@ -138,15 +134,19 @@ describe.each([
 });
 
 describe('rule 19: a witness object without markers', () => {
+  /** Restarts both nodes with the object as level 6 has stored it. */
   function upgrade(pair: Pair): void {
-    pair.featureLevels.clear();
     for (const name of ['n1', 'n2']) pair.kill(name, true);
+    pair.objects.clear();
+    for (const name of ['n1', 'n2'])
+      for (const { payload } of pair.host(name).entries)
+        delete (payload as { members?: { object?: { voters?: unknown } } } | null)?.members?.object?.voters;
     for (const name of ['n1', 'n2']) pair.boot(name);
     pair.run(10_000);
   }
 
   test('is replaced after the upgrade, so that a node that boots alone can take over', () => {
-    const pair = new Pair(6);
+    const pair = new Pair();
     upgrade(pair);
     for (const name of ['n1', 'n2']) pair.kill(name, true);
     pair.boot('n2');
@@ -155,7 +155,7 @@ describe('rule 19: a witness object without markers', () => {
   });
 
   test('is abandoned after the upgrade if the object store is not atomic', () => {
-    const pair = new Pair(6);
+    const pair = new Pair();
     pair.isAtomic = false;
     upgrade(pair);
     expect(pair.leader()?.node?.status()?.votes.object).toBeUndefined();

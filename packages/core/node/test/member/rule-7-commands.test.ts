@@ -37,7 +37,6 @@ class ExecutorHarness {
     const facts = {
       name: 'n1',
       incarnation: 4,
-      appliesPrivateChanges: true,
       startFailureIsFatal: true,
       monitorRetries: () => this.retries,
       checksMigration: () => false,

@@ -27,7 +27,17 @@ import { ownedInstances } from './owned-instances.ts';
 
 /** The parts of the replicated state from which the policy engine's input is built. */
 export type ViewedState = RecordedState &
-  Pick<ReplicatedState, 'configuration' | 'holders' | 'stopAll' | 'retired' | 'siteTickets' | 'dlm'>;
+  Pick<
+    ReplicatedState,
+    | 'configuration'
+    | 'holders'
+    | 'stopAll'
+    | 'retired'
+    | 'siteTickets'
+    | 'dlm'
+    | 'featureLevel'
+    | 'confirmations'
+  >;
 
 /** Returns those parts of a state, with some of them replaced by assumptions. */
 export function assuming(state: ViewedState, assumed: Partial<ViewedState>): ViewedState {

@@ -1,6 +1,6 @@
 import type { ReadOnlyNode, ReportRegistry } from '@holdfast/cluster-state';
 import { type ClusterInformation, hasFailed, OCF, ownershipSubject } from '@holdfast/model';
-import { type ReplicatedCommand, STOP_FENCING_LEVEL, type StopFencingRecord } from '@holdfast/protocol/log';
+import type { ReplicatedCommand, StopFencingRecord } from '@holdfast/protocol/log';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
 
 /**
@@ -23,8 +23,7 @@ export class StopFencings {
 
   /** Returns the input with the records. A record names its node only while that incarnation is yet to be fenced. */
   show(input: ClusterInformation): ClusterInformation {
-    const { members, featureLevel } = this.#context.replica.state;
-    if (featureLevel < STOP_FENCING_LEVEL) return input;
+    const { members } = this.#context.replica.state;
     const stopFencings = this.#records().map(({ resource, node, incarnation }) =>
       members.get(node)?.incarnation === incarnation ? { resource, node } : { resource },
     );

@@ -14,18 +14,24 @@ function db(password: string): string {
 }
 
 /** Returns a cluster that runs `db` with the password `old`. */
-function cluster(featureLevel?: number): CrmCluster {
-  const world = new CrmCluster(FENCING, NODES, featureLevel);
+function cluster(): CrmCluster {
+  const world = new CrmCluster(FENCING);
   world.metadata = METADATA;
   world.load(`${db('old')}\nlocation db-n3 db 100: n3`);
   world.takeOperations();
   return world;
 }
 
+/** Restarts the daemons with the records of a release that ignored changes of private parameters. */
 function upgrade(world: CrmCluster): void {
-  world.featureLevels.clear();
-  world.restartFromSnapshot(NODES);
-  expect(world.leader()?.node?.inspect().featureLevel).toBeGreaterThan(7);
+  world.restartFromSnapshot(NODES, (name) => {
+    const { records } = world.host(name);
+    for (const [key, value] of records)
+      records.set(
+        key,
+        JSON.parse(JSON.stringify(value), (field, each) => (field === 'privateCounts' ? undefined : each)),
+      );
+  });
 }
 
 function operationsOfDb(world: CrmCluster): string[] {
@@ -40,15 +46,16 @@ test('a changed private parameter restarts the resource once', () => {
 });
 
 test('an upgrade does not restart a resource whose private parameter changed before, but warns', () => {
-  const world = cluster(7);
-  world.load(db('new'));
+  const world = cluster();
+  world.load(`${db('new')}\nproperty maintenance-mode=true`);
   upgrade(world);
+  world.load('property maintenance-mode=false');
   expect(operationsOfDb(world)).toEqual([]);
   expect(world.status().warnings.join()).toContain('run: holdfast resource restart db');
 });
 
 test('a private parameter that changes after an upgrade restarts a resource that was started before it', () => {
-  const world = cluster(7);
+  const world = cluster();
   upgrade(world);
   expect(operationsOfDb(world)).toEqual([]);
   world.load(db('new'));

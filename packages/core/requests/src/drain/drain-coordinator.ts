@@ -20,10 +20,6 @@ import {
 } from '@holdfast/status';
 import { commitResponse } from '../commit-response.ts';
 
-/** Lowest feature level that supports drains. */
-const DRAIN_LEVEL = 7;
-/** Lowest feature level at which the log remembers a drain that must not begin again. */
-const ABORT_LEVEL = 8;
 const CANCELLED = 'the drain was cancelled by an operator';
 /** Interval at which a drain in progress is checked, in milliseconds. */
 const CHECK_MS = 500;
@@ -97,7 +93,7 @@ export class DrainCoordinator {
     });
     if (event === undefined) return;
     this.#isProposing = true;
-    replica.propose([{ kind: 'drain', id, node, event: this.#supported(event), atMs: wallMs }], () => {
+    replica.propose([{ kind: 'drain', id, node, event, atMs: wallMs }], () => {
       this.#isProposing = false;
     });
   }
@@ -114,8 +110,7 @@ export class DrainCoordinator {
     this.#replanForStandby();
     if (holder?.id === request.id) {
       this.#heardMs = nowMs;
-      const isActive = request.step === 'poll' || (request.step === 'acquire' && !this.#canAbort);
-      this.#polledMs = isActive ? nowMs : Number.NEGATIVE_INFINITY;
+      this.#polledMs = request.step === 'poll' ? nowMs : Number.NEGATIVE_INFINITY;
     }
     const next = this.#decide(node, request);
     if (next !== undefined && 'state' in next) {
@@ -123,7 +118,7 @@ export class DrainCoordinator {
       return;
     }
     const target = request.step === 'clear' && holder ? holder : { id: request.id, node };
-    const change = next && { id: target.id, node: target.node, event: this.#supported(next), atMs: wallMs };
+    const change = next && { id: target.id, node: target.node, event: next, atMs: wallMs };
     if (change === undefined || nextDrain(holder, change) === holder) {
       answer(this.#stateOf(node, request));
       return;
@@ -141,22 +136,11 @@ export class DrainCoordinator {
     );
   }
 
-  get #canAbort(): boolean {
-    return this.#context.replica.state.featureLevel >= ABORT_LEVEL;
-  }
-
-  /** Among older nodes, a failure takes the place of `abort`. It ends the standby too, but keeps the lock. */
-  #supported(event: DrainEvent): DrainEvent {
-    if (this.#canAbort) return event;
-    if (event.type === 'abort') return { type: 'fail', problem: event.problem };
-    return event.type === 'clear' ? { type: 'clear' } : event;
-  }
-
   /** Cancels the drains that wait until their nodes can be spared. */
   #cancelWaiters(node: string, request: Extract<ApiRequest, { kind: 'drain' }>, respond: Respond): void {
     const { replica, nowMs, wallMs } = this.#context;
     const waiting = [...this.#waiters]
-      .filter(([, { heardMs }]) => this.#canAbort && nowMs - heardMs < WAITER_MS)
+      .filter(([, { heardMs }]) => nowMs - heardMs < WAITER_MS)
       .map(([name, { id }]) => ({ id, node: name }));
     const { by } = authorshipOf(this.#context, request);
     const change = { kind: 'drain', event: { type: 'abort', problem: CANCELLED }, atMs: wallMs } as const;
@@ -176,8 +160,6 @@ export class DrainCoordinator {
   ): DrainAnswer {
     const { drain } = this.#context.replica.state;
     const cancelled = drains.map((each) => each.node);
-    if (!this.#canAbort && drain.holder?.phase === 'failed' && !drain.holder.standby)
-      return { ...this.#stateOf(node, request), cancelled };
     if (drains.some(({ id }) => drain.whyAborted(id) === undefined)) return this.#stateOf(node, request);
     for (const each of drains)
       if (this.#waiters.get(each.node)?.id === each.id) this.#waiters.delete(each.node);
@@ -241,8 +223,7 @@ export class DrainCoordinator {
 
   #refusalOf(node: string, id: string): string | undefined {
     const { replica, nowMs } = this.#context;
-    const { featureLevel, members, drain } = replica.state;
-    if (featureLevel < DRAIN_LEVEL) return 'some nodes run a version without drains: upgrade them first';
+    const { members, drain } = replica.state;
     if (![...members.values()].some(({ name, witness }) => name !== node && !witness))
       return 'the cluster has no other node that can run resources';
     const waiter = this.#waiters.get(node);

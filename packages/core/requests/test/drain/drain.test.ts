@@ -13,9 +13,8 @@ import { type DrainAnswer, type DrainRequest, warningsOf } from '@holdfast/proto
 import { describe, expect, test } from 'vitest';
 
 /** Returns a cluster in which `web` runs, and the node that runs it. */
-function running(names = ['n1', 'n2', 'n3'], isFenced = true, featureLevel?: number) {
+function running(names = ['n1', 'n2', 'n3'], isFenced = true) {
   const world = new InMemoryWorld();
-  if (featureLevel) for (const name of names) world.featureLevels.set(name, featureLevel);
   world.forecaster = forecastLoss;
   bootCluster(world, names);
   world.configure('n1', { resources: [...(isFenced ? [fenceDevice()] : []), primitive('web')] });
@@ -227,16 +226,6 @@ describe('a drain gives the node back', () => {
     world.run(1000);
     const states = requests.map((each) => (world.answers.get(each) as { value: DrainAnswer }).value.state);
     expect(states).toEqual(steps[0] === 'acquire' ? ['running', 'running'] : ['none', 'refused']);
-  });
-
-  test('but keeps the lock among older nodes, until its client has ended', () => {
-    const { world, host, other } = running(undefined, true, 7);
-    repeat(world, host, 'acquire', 'moving');
-    expect(send(world, other, 'clear')).toMatchObject({ state: 'failed', cancelled: [host] });
-    expect(send(world, host, 'acquire')?.state).toBe('failed');
-    expect(send(world, other, 'clear')?.state).toBe('refused');
-    send(world, host, 'cancel');
-    expect(send(world, other, 'clear')?.state).toBe('none');
   });
 });
 

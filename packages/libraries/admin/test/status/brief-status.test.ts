@@ -16,7 +16,9 @@ const brief = (changes: Partial<StatusReport>): string => formatBrief(status(cha
 describe('the brief status', () => {
   test('prints past and future timestamps in local time', () => {
     const at = (afterMs: number) => new Date(NOW_MS + afterMs).toISOString();
-    const output = brief({ warnings: [`n1 waits since ${at(-5000)}, until ${at(34_000)}.`] });
+    const output = brief(
+      warningFields([statusWarning('EARLY_WARNING', `n1 waits since ${at(-5000)}, until ${at(34_000)}.`)]),
+    );
     expect(output.replace(/\s+/g, ' ')).toContain('since 14:09:55 (5 s), until 14:10:34 (in 34 s).');
   });
 
@@ -232,7 +234,11 @@ describe('the brief status', () => {
 describe('the one-line status for monitoring', () => {
   test.each([
     ['OK: All 2 resources are running.', 0, {}],
-    ['OK: All 2 resources are running.', 0, { warnings: ['Add a witness.'], advice: ['Add a witness.'] }],
+    [
+      'OK: All 2 resources are running.',
+      0,
+      warningFields([statusWarning('UPGRADE_INCOMPLETE', 'Upgrade n1.')]),
+    ],
     ['WARNING: n3 is offline.', 1, { nodes: [node('n1'), node('n3', { state: 'offline' as const })] }],
     ['CRITICAL: web is not running.', 2, { resources: [resource('web', { role: 'Stopped', nodes: [] })] }],
     [
@@ -295,14 +301,13 @@ describe('a degraded cluster is not reported as healthy', () => {
   });
 
   test.each<[string, Partial<StatusReport>]>([
-    ['All resources are kept stopped (stop-all-resources).', { resources: [] }],
     ['1 of 3 votes, 2 needed.', { quorate: false, leader: null, votes: { total: 3, present: 1, needed: 2 } }],
     ['3 of 3 votes are here, and no leader could be elected.', { quorate: false, leader: null }],
     ['n3 is lost and not proven to be off.', { nodes: [node('n1'), node('n3', { state: 'unclean' })] }],
     ['web is not started: n3 may run it.', { resources: [resource('web', { nodes: [], blocked: true })] }],
     ['No copy of db is promoted.', { resources: [resource('db', { lacksPromoted: true })] }],
-  ])('an outage that 0.9.0 reports without a code is critical: %s', (text, changes) => {
-    expect(checkExit(status({ ...changes, warnings: [text] }))).toBe(2);
+  ])('an outage is critical without any warning: %s', (_, changes) => {
+    expect(checkExit(status(changes))).toBe(2);
   });
 
   test('a service that is waiting to start', () => {

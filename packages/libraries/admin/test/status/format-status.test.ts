@@ -1,4 +1,5 @@
 import type { StatusReport } from '@holdfast/client';
+import { statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { formatByNode } from '../../src/status/format-by-node.ts';
 import { formatAge, formatStatus } from '../../src/status/format-status.ts';
@@ -64,7 +65,9 @@ const STATUS: StatusReport = {
     },
   ],
   transition: { id: '4.7', state: 'blocked', pending: 3, done: 1 },
-  warnings: ['n3 is lost and has not been fenced: its resources stay blocked.'],
+  ...warningFields([
+    statusWarning('NODE_LOST', 'n3 is lost and has not been fenced: its resources stay blocked.'),
+  ]),
 };
 
 test('the status shows running resources, stopped resources with reasons, quorum and fencing', () => {

@@ -10,7 +10,7 @@ export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
   return { agents, describe: describe === true, check: check === true };
 }
 
-/** Decodes a peer's response. @throws HoldfastError FRAME_MALFORMED, also if an older version rejects the request */
+/** Decodes a peer's response. @throws HoldfastError FRAME_MALFORMED */
 export function decodeAgentsReport(bytes: Uint8Array): AgentsReport {
   const { node, missing, descriptions, unreadable } = readPeerObject(bytes);
   if (typeof node !== 'string' || !isStringArray(missing)) throw malformed('not an agent report');

@@ -33,7 +33,7 @@ export async function withAgentCheck(
 ): Promise<ApiResponse> {
   if (!response.ok) return response;
   const preview = await host.request({ kind: 'preview', change });
-  // Skip the agent check if there is no preview, as with a leader of an older version.
+  // Skip the agent check if there is no preview, as during an election.
   if (!preview.ok) return response;
   const { now, after } = preview.value as PreviewAnswer;
   const before: Configuration = now.configuration;

@@ -43,10 +43,7 @@ export async function joinByToken(attempt: JoinAttempt): Promise<JoinGrant> {
   }
 }
 
-/**
- * Refuses a cluster with other timing, because leases are safe only if all nodes have the same (rule 5). The token of
- * an earlier version may not state the timing, and is then accepted. @throws HoldfastError USAGE
- */
+/** Refuses other timing, because leases are safe only if all nodes have the same (rule 5). @throws HoldfastError USAGE */
 function refuseOtherTiming(own: MemberTiming, cluster: MemberTiming | undefined): void {
   if (cluster === undefined || isSameTiming(own, cluster)) return;
   const problem =

@@ -1,16 +1,14 @@
 import { HoldfastError } from '@holdfast/model';
 import { type ApiResponse, errorResponse, isContact, type JoinRequest } from '@holdfast/protocol';
 
-/** The feature level assumed for a joiner that does not send one. */
-const DEFAULT_FEATURE_LEVEL = 2;
-
 /** Decodes a joiner's request. @throws HoldfastError FRAME_MALFORMED */
 function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   const value = parse(bytes);
   if (!isContact(value)) throw new HoldfastError('FRAME_MALFORMED', { problem: 'not a join request' });
   const { name, peerId, addresses, featureLevel }: Partial<JoinRequest> & typeof value = value;
-  const level = typeof featureLevel === 'number' ? featureLevel : DEFAULT_FEATURE_LEVEL;
-  return { name, peerId, addresses, featureLevel: level };
+  if (typeof featureLevel !== 'number')
+    throw new HoldfastError('FRAME_MALFORMED', { problem: 'no feature level' });
+  return { name, peerId, addresses, featureLevel };
 }
 
 /** Decodes the response to a join request. @throws HoldfastError FRAME_MALFORMED */

@@ -6,7 +6,7 @@ import { decodePeerEnvelope } from '@holdfast/node';
 import { type Envelope, encodeEnvelope } from '@holdfast/protocol';
 import { openStore } from '@holdfast/store';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
-import { adoptRunFiles } from '../configuration/run-directory.ts';
+import { linkCommandsTo } from '../configuration/run-directory.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
 import type { EnvelopeCodec } from '../member/envelope-port.ts';
 import { decodeGossip, encodeGossip } from './gossip-codec.ts';
@@ -46,7 +46,7 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
       fileURLToPath(new URL('../../../../monitoring/alerts/src/program/main.ts', import.meta.url)),
     openStore,
     createRunners: ({ configuration, paths, logger, applied }) => {
-      adoptRunFiles(paths.root, paths, (message) =>
+      linkCommandsTo(paths.root, paths, (message) =>
         logger.log({ level: 'warn', event: 'run-files-kept', message, fields: {} }),
       );
       const executor = createHostExecutor({

@@ -22,7 +22,7 @@ export function memberReach(
 
 /**
  * Returns whether a peer's daemon responds to a request. Gives up before the timeout once all links to it are down.
- * The request is the identity query, which older versions also serve and which has no side effects.
+ * The request is the identity query, which has no side effects.
  */
 export async function pingPeer(
   relay: Pick<RequestRelay, 'request' | 'isIndirect'>,

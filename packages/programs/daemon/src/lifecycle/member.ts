@@ -31,10 +31,8 @@ import {
   type StoreTrialRequest,
   type StoreTrialsReport,
 } from '@holdfast/protocol';
-import { secretReferenceError } from '@holdfast/requests';
 import { AddressBook } from '../addresses/address-book.ts';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
-import { RUN_DIRECTORY_LEVEL, retireEarlierDirectory } from '../configuration/run-directory.ts';
 import { CostCheck } from '../control/cost-check.ts';
 import { HardwareRecord } from '../join/hardware-record.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
@@ -86,7 +84,6 @@ export class Member implements MeasuredMember {
   readonly #peerRequests: PeerRequests;
   readonly #agentCommands: AgentCommandServer;
   readonly #replacementWatch: ReplacementWatch;
-  #isUpgraded = false;
 
   private constructor(options: MemberOptions, transport: Transport) {
     const { adapters, configuration, logger, first, paths, metrics, faults } = options;
@@ -199,7 +196,6 @@ export class Member implements MeasuredMember {
       onStatus: (report) => this.observers.onStatus(report),
       onActivity: () => {
         this.observers.onActivity();
-        this.#completeUpgrade();
         this.#updateAddresses();
         transport.setTiming(this.timing);
         options.onActivity();
@@ -345,9 +341,7 @@ export class Member implements MeasuredMember {
     if (request.kind !== 'change' && request.kind !== 'stage' && request.kind !== 'changeStaged')
       return this.#send(request);
     const present = this.configuration?.configuration ?? EMPTY_CONFIGURATION;
-    // The leader makes this check too, unless it still runs a version that knows no references.
-    const error = secretReferenceError(request, present, this.#core.inspect().featureLevel);
-    return error ? errorResponse(error) : this.#send(await this.privateParameters.addTo(request, present));
+    return this.#send(await this.privateParameters.addTo(request, present));
   }
 
   #completeStatus(response: ApiResponse): ApiResponse {
@@ -476,12 +470,6 @@ export class Member implements MeasuredMember {
     const { faults } = this.#options;
     const part = 'the addresses of the nodes';
     faults.guard(part, () => this.#addresses.update())?.catch((error) => faults.report(part, error));
-  }
-
-  #completeUpgrade(): void {
-    if (this.#isUpgraded || this.#core.inspect().featureLevel < RUN_DIRECTORY_LEVEL) return;
-    this.#isUpgraded = true;
-    retireEarlierDirectory(this.#options.paths.root, this.#options.paths);
   }
 
   #otherMembers(): TransportPeer[] {

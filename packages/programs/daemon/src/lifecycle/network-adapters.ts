@@ -86,7 +86,7 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
   };
 }
 
-/** Decodes an identity status. Version 0.1.0 responds with something else, which is ignored. */
+/** Decodes an identity status. A malformed one is ignored. */
 function readIdentityStatus(bytes: Uint8Array): IdentityStanding[] {
   try {
     const { kind, silentMs, removal } = JSON.parse(new TextDecoder().decode(bytes));

@@ -3,7 +3,6 @@ import { AlertDispatcher, IncidentManager, LeaderlessWatch, OutageWatch } from '
 import { DrillCoordinator, type OutOfBandRunner } from '@holdfast/drills';
 import type { EarlyWarningMonitor } from '@holdfast/early-warning';
 import { busyService, runningSystemctl, takeDueReload, UnitGuards, UnitPermits } from '@holdfast/executor';
-import { SPARSE_MESH_LEVEL } from '@holdfast/node';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AlertRunner, Transport } from '@holdfast/ports';
 import { type StatusReport, type StatusWarning, warningFields, warningsOf } from '@holdfast/protocol';
@@ -79,7 +78,6 @@ export class Observers {
     this.drills = new DrillCoordinator({
       seen,
       isLeader,
-      featureLevel: () => core.inspect().featureLevel,
       request: node.queryPeer,
       monitors: node.monitors,
       runner,
@@ -90,7 +88,6 @@ export class Observers {
     const leaderless = new LeaderlessWatch({
       seen,
       raise: (facts) => this.alerts.raise(facts),
-      hasOlderNodes: () => core.inspect().featureLevel < SPARSE_MESH_LEVEL,
     });
     this.incidents = new IncidentManager({
       seen,

@@ -95,7 +95,7 @@ export class MachineDirectory {
   }
 }
 
-/** Decodes host information. @throws HoldfastError FRAME_MALFORMED, also for version 0.1.0 */
+/** Decodes host information. @throws HoldfastError FRAME_MALFORMED */
 function readFacts(bytes: Uint8Array): MachineFacts {
   const { node, version, wallMs, missing, watchdog, firewall, dashboard, timing, ...more } =
     readPeerObject(bytes);
@@ -157,7 +157,7 @@ function addressIn(value: unknown): NonNullable<MachineFacts['addresses']> {
   return isCidr ? [{ cidr, isLink: isLink === true }] : [];
 }
 
-/** Reads a node's failure detector timing, which is absent up to feature level 2. */
+/** Reads a node's failure detector timing. */
 function timingIn(value: unknown): Pick<MachineFacts, 'timing'> {
   const { heartbeatIntervalMs, detectionTimeoutMs } = (value ?? {}) as Partial<MemberTiming>;
   if (typeof heartbeatIntervalMs !== 'number' || typeof detectionTimeoutMs !== 'number') return {};

@@ -21,7 +21,7 @@ export async function checkSecrets(configuration: Configuration): Promise<Secret
   return { references: checks.length, findings: (await Promise.all(checks)).flat() };
 }
 
-/** Decodes the report of another node. Returns undefined if there is none, as from versions before 0.10.0. */
+/** Decodes the report of another node. Returns undefined if there is none. */
 export function readSecretsReport(value: unknown): SecretsReport | undefined {
   const { references, findings } = (value ?? {}) as Partial<SecretsReport>;
   if (typeof references !== 'number' || !Array.isArray(findings)) return undefined;

@@ -57,7 +57,7 @@ export class ObjectStoreChecks {
   }
 }
 
-/** Decodes a voter's test result. @throws HoldfastError FRAME_MALFORMED, also for versions before 0.9.0 */
+/** Decodes a voter's test result. @throws HoldfastError FRAME_MALFORMED */
 function readCheckResult(node: string, bytes: Uint8Array): StoreTrial {
   const { problem, tookMs } = readPeerObject(bytes);
   if ((problem !== null && typeof problem !== 'string') || typeof tookMs !== 'number')

@@ -1,5 +1,4 @@
 import {
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -12,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { adoptRunFiles, retireEarlierDirectory, runPaths } from '../../src/configuration/run-directory.ts';
+import { linkCommandsTo, runPaths } from '../../src/configuration/run-directory.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-run-'));
 const [state, run] = [join(directory, 'state'), join(directory, 'run')];
@@ -45,12 +44,7 @@ test.each([
   ['of an earlier boot', 'earlier\n', false],
 ])('the state that agents left under 0.10.0, %s', (_, stamp, isKept) => {
   leave({ 'agents/.boot-id': stamp, 'agents/Dummy-d.state': '' });
-  // A downgrade to 0.10.0 would miss the services whose state is anywhere else.
-  expect(paths().agents).toBe(earlier);
-  retireEarlierDirectory(state, paths());
   expect(paths().agents).toBe(isKept ? earlier : join(paths().run, 'agents'));
-  adoptRunFiles(state, paths(), expect.unreachable);
-  expect(existsSync(join(earlier, 'Dummy-d.state'))).toBe(isKept);
 });
 
 test("an operator's link to Pacemaker's directory stays in use after a reboot", () => {
@@ -59,10 +53,9 @@ test("an operator's link to Pacemaker's directory stays in use after a reboot", 
   expect(paths().agents).toBe(earlier);
 });
 
-test('the journal of 0.10.0 moves, and its commands become links', () => {
-  leave({ 'operations/mark-1': '12', 'commands/crm_node': 'old' });
-  adoptRunFiles(state, paths(), expect.unreachable);
-  expect(readdirSync(paths().operations)).toEqual(['mark-1']);
+test('the commands in the state directory are links', () => {
+  leave({ 'commands/crm_node': 'old' });
+  linkCommandsTo(state, paths(), expect.unreachable);
   expect(readdirSync(state)).toEqual(['commands']);
   expect(readlinkSync(join(state, 'commands/crm_node'))).toBe(join(paths().commands, 'crm_node'));
 });

@@ -2,7 +2,7 @@ import type { JoinRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { encodeJson, handleJoinRequest } from '../../src/join/join-requests.ts';
 
-test('a joining node of version 0.1.0 sends no feature level, and level 2 is assumed', async () => {
+test('a joining node must state its feature level', async () => {
   const levels: unknown[] = [];
   const admit = async ({ featureLevel }: JoinRequest) => {
     levels.push(featureLevel);
@@ -11,5 +11,5 @@ test('a joining node of version 0.1.0 sends no feature level, and level 2 is ass
   const request = { name: 'd', peerId: 'p', addresses: ['d:1'] };
   for (const each of [request, { ...request, featureLevel: 7 }])
     await handleJoinRequest(encodeJson(each), admit);
-  expect(levels).toEqual([2, 7]);
+  expect(levels).toEqual([7]);
 });

@@ -14,9 +14,6 @@ export const GUARANTEES = ['exclusivity', 'availability'] as const;
 /** A value of the meta attribute `guarantee`. */
 export type Guarantee = (typeof GUARANTEES)[number];
 
-/** Lowest feature level at which every node knows `guarantee=availability`. */
-export const AVAILABILITY_LEVEL = 8;
-
 const MAX_NAMED = 5;
 
 /** The ids of the primitives and bundles, except fence devices, by their guarantee. */

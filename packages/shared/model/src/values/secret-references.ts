@@ -6,9 +6,6 @@ export type SecretReference =
   /** Pacemaker's `lrm://`: a file that is named after the resource and the parameter. */
   | { readonly kind: 'lrm' };
 
-/** Lowest feature level at which every node resolves references. An older node would pass them on as they are. */
-export const SECRET_REFERENCES_LEVEL = 7;
-
 /** The parameter whose value is a list of `NAME=VALUE` pairs, each of which may be secret. */
 export const ENVIRONMENT_PARAMETER = 'environment';
 

@@ -15,7 +15,7 @@ export interface Holder {
   readonly incarnation: number;
   /** Set if the instance may arrive by live migration, without any operation on that node. */
   readonly arriving?: true;
-  /** The source of the live migration, until the target is known to have completed it. From level 7. */
+  /** The source of the live migration, until the target is known to have completed it. */
   readonly from?: { readonly node: string; readonly incarnation: number };
   /** Log index since which the instance may arrive. Only in the state, not in commands. */
   readonly since?: number;
@@ -100,9 +100,9 @@ export type ReplicatedCommand =
       readonly atMs?: number;
     }
   // In the stored names of the next four commands, "page" means the dashboard.
-  /** Adds a dashboard access token. From level 3. */
+  /** Adds a dashboard access token. */
   | { readonly kind: 'pageToken'; readonly token: PageToken; readonly by?: Author; readonly atMs: number }
-  /** Revokes a dashboard access token. From level 3. */
+  /** Revokes a dashboard access token. */
   | {
       readonly kind: 'pageTokenEnd';
       readonly id: string;
@@ -110,16 +110,16 @@ export type ReplicatedCommand =
       readonly by?: Author;
       readonly atMs: number;
     }
-  /** Sets the dashboard CA, unless the existing one may still sign. From level 4. */
+  /** Sets the dashboard CA, unless the existing one may still sign. */
   | {
       readonly kind: 'pageAuthority';
       readonly authority: PageAuthority;
       readonly by?: Author;
       readonly atMs: number;
     }
-  /** Retires the dashboard CA, so that the next one proposed replaces it. From level 5. */
+  /** Retires the dashboard CA, so that the next one proposed replaces it. */
   | { readonly kind: 'pageAuthorityEnd'; readonly by?: Author; readonly atMs: number }
-  /** Changes a ticket of this site; null deletes it. From level 4. */
+  /** Changes a ticket of this site; null deletes it. */
   | {
       readonly kind: 'siteTicket';
       readonly id: string;
@@ -136,7 +136,7 @@ export type ReplicatedCommand =
       readonly life?: string;
       /** Highest feature level that the incarnation supports. Absent: 1. */
       readonly featureLevel?: number;
-      /** Absent in logs of 0.1.0. Older versions ignore it. */
+      /** Absent in logs of 0.1.0. */
       readonly atMs?: number;
     }
   /** Raises the cluster's feature level (S14). Void unless every node supports it. */
@@ -164,14 +164,14 @@ export type ReplicatedCommand =
       /** Sequence number within the incarnation; older announcements are void. Absent in old logs: the next number. */
       readonly round?: number;
     }
-  /** Records the incarnation's detection timeout (rule 11). From level 8. */
+  /** Records the incarnation's detection timeout (rule 11). */
   | {
       readonly kind: 'timing';
       readonly node: string;
       readonly incarnation: number;
       readonly detectionMs: number;
     }
-  /** Declares a node lost, and orders it to stop feeding its watchdog. Void unless one is armed. From level 8. */
+  /** Declares a node lost, and orders it to stop feeding its watchdog. Void unless one is armed. */
   | { readonly kind: 'reset'; readonly node: string; readonly incarnation: number }
   /** Declares a node lost. With `unsafe`, its ownership records are released without fencing (rule 17's opt-out). */
   | {
@@ -179,7 +179,7 @@ export type ReplicatedCommand =
       readonly node: string;
       readonly incarnation: number;
       readonly unsafe: boolean;
-      /** Instances that `unsafe` does not release, because the node does not stop them. From level 8. */
+      /** Instances that `unsafe` does not release, because the node does not stop them. */
       readonly keeps?: readonly string[];
       readonly atMs: number;
     }
@@ -189,7 +189,7 @@ export type ReplicatedCommand =
       readonly incarnation: number;
       readonly demote: boolean;
     }
-  /** Changes the addresses on which a node's daemon listens. From level 2. */
+  /** Changes the addresses on which a node's daemon listens. */
   | {
       readonly kind: 'addresses';
       readonly node: string;
@@ -198,7 +198,7 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /** Records whether a node should vote. The leader then changes the voter list (rule 4). From level 7. */
+  /** Records whether a node should vote. The leader then changes the voter list (rule 4). */
   | {
       readonly kind: 'vote';
       readonly node: string;
@@ -207,13 +207,13 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /** Changes the timing of all nodes. From level 8, and in the entry with which such a node founds a cluster. */
+  /** Changes the timing of all nodes. */
   | {
       readonly kind: 'clusterTiming';
       readonly toleranceMs?: number;
       readonly detectionMs?: number;
     }
-  /** Removes a node that has left, was fenced, or was never admitted. From level 2. */
+  /** Removes a node that has left, was fenced, or was never admitted. */
   | {
       readonly kind: 'removeMember';
       readonly node: string;
@@ -221,14 +221,14 @@ export type ReplicatedCommand =
       readonly atMs: number;
       readonly by?: Author;
     }
-  /** Replicates changes to an incarnation's transient attributes; null removes one. From level 2. */
+  /** Replicates changes to an incarnation's transient attributes; null removes one. */
   | {
       readonly kind: 'attributes';
       readonly node: string;
       readonly incarnation: number;
       readonly changes: AttributeChanges;
     }
-  /** Acquires or updates a claim on a name; null releases it. Void if another instance holds it. From level 4. */
+  /** Acquires or updates a claim on a name; null releases it. Void if another instance holds it. */
   | {
       readonly kind: 'claim';
       readonly name: string;
@@ -239,33 +239,33 @@ export type ReplicatedCommand =
       readonly copy: string;
       readonly value: string | null;
     }
-  /** Releases the claim made at `index` because its instance has stopped. Void for a newer claim. From level 4. */
+  /** Releases the claim made at `index` because its instance has stopped. Void for a newer claim. */
   | { readonly kind: 'claimEnd'; readonly name: string; readonly index: number }
-  /** Applies operations of a node's DLM controller. Refused unless the incarnation is admitted. From level 7. */
+  /** Applies operations of a node's DLM controller. Refused unless the incarnation is admitted. */
   | { readonly kind: 'dlm'; readonly node: string; readonly incarnation: number; readonly batch: DlmBatch }
-  /** Removes the DLM controller that this incarnation registered, because its host has rebooted. From level 7. */
+  /** Removes the DLM controller that this incarnation registered, because its host has rebooted. */
   | { readonly kind: 'dlmDrop'; readonly node: string; readonly incarnation: number }
-  /** Takes, advances or frees the lock of `node drain`. Void unless the drain's phase allows it. From level 7. */
+  /** Takes, advances or frees the lock of `node drain`. Void unless the drain's phase allows it. */
   | ({ readonly kind: 'drain'; readonly by?: Author } & DrainChange)
-  /** Reserves resources for a node that shuts down or, without `sinceSeconds`, ends their locks. From level 8. */
+  /** Reserves resources for a node that shuts down or, without `sinceSeconds`, ends their locks. */
   | {
       readonly kind: 'shutdownLocks';
       readonly node: string;
       readonly resources: readonly string[];
       readonly sinceSeconds?: number;
     }
-  /** Records that a failed stop costs this node, and may therefore cost no other. From level 9. */
+  /** Records that a failed stop costs this node, and may therefore cost no other. */
   | ({ readonly kind: 'stopFencing' } & StopFencingRecord)
-  /** Removes that record, after a cleanup or the deletion of the resource. From level 9. */
+  /** Removes that record, after a cleanup or the deletion of the resource. */
   | { readonly kind: 'stopFencingEnd'; readonly resource: string }
-  /** Every node has stored the change at `index`, which took `guarantee=availability` from a service. From level 9. */
+  /** Every node has stored the change at `index`, which took `guarantee=availability` from a service. */
   | { readonly kind: 'withdrawalStored'; readonly index: number }
   /** Records that a node has stopped its resources and left. */
   | {
       readonly kind: 'left';
       readonly node: string;
       readonly incarnation: number;
-      /** Instances that keep running on the node because they are in maintenance. Absent: none. From level 2. */
+      /** Instances that keep running on the node because they are in maintenance. Absent: none. */
       readonly keeps?: readonly string[];
     }
   // `holdings` is the stored name for ownership records, here and in `release`.
@@ -285,16 +285,16 @@ export type ReplicatedCommand =
       readonly method: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator';
       readonly device: string;
       readonly atMs: number;
-      /** Duration of the fencing in ms, used to time the next tie. Absent: unknown. Older versions ignore it. */
+      /** Duration of the fencing in ms, used to time the next tie. Absent: unknown. */
       readonly tookMs?: number;
-      /** Set if the target had acknowledged a `reset`. From level 8. */
+      /** Set if the target had acknowledged a `reset`. */
       readonly wasReset?: true;
-      /** Instances that the target keeps, as they do not need the fabric (rule 18). Absent: none. From level 2. */
+      /** Instances that the target keeps, as they do not need the fabric (rule 18). Absent: none. */
       readonly keeps?: readonly string[];
-      /** The devices that must be switched on to complete a reboot. From level 8. */
+      /** The devices that must be switched on to complete a reboot. */
       readonly powerOn?: readonly string[];
     }
-  /** Records that the `powerOn` of a fencing confirmation was carried out, or has failed. From level 8. */
+  /** Records that the `powerOn` of a fencing confirmation was carried out, or has failed. */
   | { readonly kind: 'poweredOn'; readonly target: string; readonly atMs: number; readonly error?: string }
   /** Records an operator's decision, with name and reason (S11). */
   | {

@@ -24,9 +24,9 @@ export type DrainEvent =
   | ({ readonly type: 'begin' } & Pick<Drain, 'timeoutMs' | 'resources'>)
   | { readonly type: 'start'; readonly incarnation: number }
   | { readonly type: 'fail'; readonly problem: string }
-  /** From feature level 8. Ends a drain whose command has not started, and keeps its client from beginning again. */
+  /** Ends a drain whose command has not started, and keeps its client from beginning again. */
   | { readonly type: 'abort'; readonly problem: string }
-  /** From feature level 8, `problem` keeps the client from beginning again, as that of `abort` does. */
+  /** `problem` keeps the client from beginning again, as that of `abort` does. */
   | { readonly type: 'clear'; readonly problem?: string }
   | { readonly type: 'exited' | 'rebooting' | 'rebooted' | 'complete' | 'cancel' };
 

@@ -12,7 +12,7 @@ export interface ConsensusPart {
 export interface MembershipPart {
   readonly kind: 'membership';
   readonly body: unknown;
-  /** With a heartbeat, the sender's wall clock in epoch milliseconds. Absent before version 0.11.0. */
+  /** With a heartbeat, the sender's wall clock in epoch milliseconds. */
   readonly wallMs?: number;
 }
 
@@ -23,7 +23,7 @@ export interface LeaseAsk {
   readonly incarnation: number;
   /** Send time on the requester's clock. The leader only echoes it. */
   readonly sentAtMs: number;
-  /** How long the requester's report has been unacknowledged, once that counts as a stall. Absent up to 0.10.0. */
+  /** How long the requester's report has been unacknowledged, once that counts as a stall. */
   readonly reportStalledMs?: number;
 }
 
@@ -38,7 +38,7 @@ export interface LeaseGrant {
   readonly incarnation: number;
   readonly sentAtMs: number;
   readonly quorumOffsetMs: number;
-  /** The log index of the leader's configuration. It arrives even where entries do not. Absent before 0.12.0. */
+  /** The log index of the leader's configuration. It arrives even where entries do not. */
   readonly configIndex?: number;
 }
 
@@ -54,7 +54,7 @@ export interface Hello {
   readonly watchdogMs: number | null;
   /** Version of `watchdogMs` within this incarnation, so that a delayed hello cannot undo a newer one. */
   readonly watchdogRound: number;
-  /** The node's detection timeout. Older versions do not send it. */
+  /** The node's detection timeout. */
   readonly detectionMs?: number;
   /** The log index of the last change of the detection timeout that the sender has applied, if any. */
   readonly timingIndex?: number;
@@ -95,7 +95,7 @@ export interface RecordsOrder {
   readonly term: number;
   /**
    * `cleanup` clears failures, `reprobe` clears all history, `attribute` sets a transient attribute, and `fail` marks a
-   * resource as failed (from feature level 4), with the requester in `name`. A `cleanup` with the name `retry` comes
+   * resource as failed, with the requester in `name`. A `cleanup` with the name `retry` comes
    * from the cluster itself, and continues the streak of failures. Nodes older than 0.13.0 ignore that name.
    */
   readonly order: 'cleanup' | 'reprobe' | 'attribute' | 'fail';
@@ -103,7 +103,7 @@ export interface RecordsOrder {
   readonly operation: string | null;
   readonly name: string | null;
   readonly value: string | null;
-  /** The attribute's new dampening in milliseconds; absent if unchanged or sent by an older version. */
+  /** The attribute's new dampening in milliseconds; absent if unchanged. */
   readonly dampenMs?: number;
 }
 
@@ -151,16 +151,16 @@ export interface MemberReport {
   readonly attributes: Readonly<Record<string, string>> | null;
   /**
    * Dampening by attribute: the milliseconds for which it must be stable on all nodes before a change takes effect.
-   * Absent if there is none, and in older versions.
+   * Absent if there is none.
    */
   readonly dampening?: Readonly<Record<string, number>>;
   readonly results: readonly CommandResult[];
-  /** Keys of the one-time operations that are in flight on the node. Up to 0.9.0, also of recurring ones. */
+  /** Keys of the one-time operations that are in flight on the node. */
   readonly inFlight: readonly string[];
   readonly appliedIndex: number;
   /** Hash of the replicated state at `appliedIndex` (S5). */
   readonly stateHash: string;
-  /** Fence agent runs on this node that are not in the log yet. Absent if none, and in older versions. */
+  /** Fence agent runs on this node that are not in the log yet. Absent if none. */
   readonly fencings?: readonly FencingNote[];
 }
 
@@ -171,7 +171,7 @@ export interface FencingNote {
   /** The fencing method that success confirms; null if this run is only one of several steps. */
   readonly method: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator' | null;
   readonly device: string;
-  /** The devices that must be switched on after the run has succeeded. Older versions omit it. */
+  /** The devices that must be switched on after the run has succeeded. */
   readonly powerOn?: readonly string[];
   /** Whether the run has finished. If not, it takes at most `remainingMs` more. */
   readonly done: boolean;
@@ -200,7 +200,7 @@ export interface FenceCommand {
   readonly targetCheck: 'list' | 'status' | null;
   readonly parameters: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
-  /** The device's id. Older versions omit this field and those below it. */
+  /** The device's id. */
   readonly device?: string;
   /** The incarnation of the target that is to be fenced. */
   readonly targetIncarnation?: number;
@@ -229,7 +229,7 @@ export interface FenceAnswer {
   readonly problem: string;
 }
 
-/** Tells the voters, including the target, that the sender is switching a host off. From level 8. */
+/** Tells the voters, including the target, that the sender is switching a host off. */
 export interface RebootNotice {
   readonly kind: 'rebootNotice';
   readonly run: FencingNote;
@@ -246,7 +246,7 @@ export interface ForwardedResponse {
   readonly kind: 'response';
   readonly id: number;
   readonly response: ApiResponse;
-  /** The leader's applied index when it responded; absent in older versions. */
+  /** The leader's applied index when it responded. */
   readonly appliedIndex?: number;
 }
 
@@ -262,7 +262,7 @@ export interface LeaveWish {
 export interface LeaveReleased {
   readonly kind: 'released';
   readonly incarnation: number;
-  /** The nodes that may still run resources. Older versions do not send it. */
+  /** The nodes that may still run resources. */
   readonly unconfirmed?: readonly string[];
 }
 
@@ -281,7 +281,7 @@ export interface ServiceStanding {
   readonly score: number | null;
 }
 
-/** A node's part in the failover without a leader (rule 30). From level 8. */
+/** A node's part in the failover without a leader (rule 30). */
 export interface Standings {
   readonly kind: 'standings';
   readonly incarnation: number;
@@ -289,9 +289,9 @@ export interface Standings {
   /** An `idle` node only replies. A node that is `preparing` expects a peer to be absent soon. */
   readonly mode: 'idle' | 'preparing' | 'acting';
   readonly services: readonly ServiceStanding[];
-  /** Set if the node acts only because the leader's node does. From level 9. */
+  /** Set if the node acts only because the leader's node does. */
   readonly isDelegated?: boolean;
-  /** From the leader: the services that its peers hold, for nodes that do not hear each other. From level 9. */
+  /** From the leader: the services that its peers hold, for nodes that do not hear each other. */
   readonly holders?: readonly { readonly node: string; readonly id: string; readonly score: number | null }[];
 }
 
@@ -374,7 +374,7 @@ export interface RosterAsk {
   readonly index: number;
 }
 
-/** Requests the whole status from the leader, because the sender cannot apply a change of it. Feature level 8. */
+/** Requests the whole status from the leader, because the sender cannot apply a change of it. */
 export interface StatusAsk {
   readonly kind: 'statusAsk';
 }

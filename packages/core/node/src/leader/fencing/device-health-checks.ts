@@ -7,10 +7,8 @@ import {
   type FenceDevice,
   levelSteps,
 } from '@holdfast/fencing';
-import { redactOutput, secretParameterValues } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { Uses } from '../../node-context.ts';
-import { mayCheckDevices } from '../../node-fencing.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 import type { FenceHosts } from './fence-hosts.ts';
@@ -93,7 +91,7 @@ export class DeviceHealthChecks implements TimedPart {
       return;
     this.#nextScanMs = timers.after('device check', PACE_MS);
     const isQuiet = this.#sources.planner.isAtRest && !this.#isFencingNear();
-    if (!mayCheckDevices(this.#context) || !isQuiet) return;
+    if (!isQuiet) return;
     if (this.#targets.length === 0) this.#targets = [...replica.state.members.keys()];
     // Handle one target per scan, because in a large cluster each has many devices and candidate nodes.
     const [target = ''] = this.#targets;
@@ -148,10 +146,7 @@ export class DeviceHealthChecks implements TimedPart {
       ({ ok, problem }) => {
         const { nowMs, dirtyFlags } = this.#context;
         this.#running.delete(device.id);
-        // A node of a version before 0.10.0 sends the output of the agent as it is.
-        const text = ok
-          ? ''
-          : redactOutput(problem, secretParameterValues(device.parameters)) || 'no reason given';
+        const text = ok ? '' : problem || 'no reason given';
         hosts.health.record({ member, device: device.id, problem: text }, about, {
           nowMs,
           tookMs: nowMs - beganAtMs,

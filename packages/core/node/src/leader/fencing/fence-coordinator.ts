@@ -14,7 +14,6 @@ import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { Uses } from '../../node-context.ts';
-import { mayCheckDevices } from '../../node-fencing.ts';
 import { WAITS } from '../../waits.ts';
 import type { FenceHosts } from './fence-hosts.ts';
 import { PowerOn } from './power-on.ts';
@@ -48,8 +47,6 @@ interface Work {
 type Confirmation = Extract<ReplicatedCommand, { kind: 'proof' }>;
 
 const KEPT_HISTORY = 50;
-/** Lowest feature level at which a fencing confirmation may leave some of the target's ownership records intact. */
-const PARTIAL_CONFIRMATION_LEVEL = 2;
 
 /** Decides on the leader whether an order is carried out, and commits the fencing confirmation (rule 8). */
 export class FenceCoordinator {
@@ -166,7 +163,7 @@ export class FenceCoordinator {
     if (action !== 'on' && this.#reportedRuns.busyUntilMs(target) > nowMs) {
       delayed.lifecycle.send('awaitAgent');
       this.#work.set(target, delayed);
-    } else if (isRetry && mayCheckDevices(this.#context) && this.backOff.retryAtMs(target) <= nowMs) {
+    } else if (isRetry && this.backOff.retryAtMs(target) <= nowMs) {
       work.lifecycle.send('probeDevices');
       this.#work.set(target, work);
     } else this.#start(delayed);
@@ -378,8 +375,7 @@ export class FenceCoordinator {
     const incarnation = membership.peer(target)?.incarnation ?? 0;
     if (method !== 'fabric') this.#reset.set(target, { incarnation, atMs: nowMs });
     const { replica } = this.#context;
-    const isPartial = method === 'fabric' && replica.state.featureLevel >= PARTIAL_CONFIRMATION_LEVEL;
-    const keeps = isPartial ? notBehindFabric(replica, target) : [];
+    const keeps = method === 'fabric' ? notBehindFabric(replica, target) : [];
     const took = tookMs === undefined ? {} : { tookMs };
     const confirmation = {
       kind: 'proof',
@@ -408,7 +404,7 @@ export class FenceCoordinator {
     // A confirmation that the current request did not obtain, e.g. that of a withdrawn request, gets its own lifecycle.
     const lifecycle = known?.lifecycle.can('propose') ? known.lifecycle : new FenceLifecycle();
     this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
-    this.#context.replica.propose([this.#powerOn.admit(confirmation)], (outcomes) => {
+    this.#context.replica.propose([confirmation], (outcomes) => {
       if (outcomes !== null) this.#finish(target, true, 'the fencing confirmation was committed');
       // The commit outcome is unknown. The requester watches the log for the confirmation (`RequestForwarder`).
       else this.#work.delete(target);

@@ -1,4 +1,4 @@
-import { type FencingConfirmation, POWER_ON_LEVEL } from '@holdfast/cluster-state';
+import type { FencingConfirmation } from '@holdfast/cluster-state';
 import {
   type AgentRun,
   type AgentRuns,
@@ -38,8 +38,6 @@ export class PowerOn {
   readonly #hosts: Pick<FenceHosts, 'of'>;
   readonly #runs: AgentRuns;
   readonly #jobs = new Map<string, Job>();
-  /** Confirmations whose `powerOn` the log cannot record, because of the feature level. */
-  readonly #unlogged = new Map<string, FencingConfirmation>();
 
   constructor(context: Context, hosts: Pick<FenceHosts, 'of'>, runs: AgentRuns) {
     this.#context = context;
@@ -47,21 +45,11 @@ export class PowerOn {
     this.#runs = runs;
   }
 
-  /** Returns a fencing confirmation as the log can record it. */
-  admit<Confirmation extends FencingConfirmation>(confirmation: Confirmation): Confirmation {
-    if (this.#context.replica.state.featureLevel >= POWER_ON_LEVEL) return confirmation;
-    this.#unlogged.set(confirmation.target, confirmation);
-    const { powerOn: _, ...rest } = confirmation;
-    return rest as Confirmation;
-  }
-
   /** @param isFencing whether a fencing is in progress. It goes first, as a device may allow only one session. */
   advance(isFencing: boolean): void {
     const { replica, nowMs, timers } = this.#context;
     const { confirmations, members } = replica.state;
-    for (const [target, logged] of confirmations) {
-      const own = this.#unlogged.get(target);
-      const confirmation = own?.atMs === logged.atMs ? own : logged;
+    for (const [target, confirmation] of confirmations) {
       if (
         !confirmation.powerOn ||
         (members.get(target)?.incarnation ?? NEVER) > confirmation.targetIncarnation
@@ -139,7 +127,6 @@ export class PowerOn {
     const error = job.errors.join('; ');
     if (error)
       outbox.log('warn', 'power-on-failed', `${target} could not be switched on: ${error}`, { target });
-    if (replica.state.featureLevel >= POWER_ON_LEVEL)
-      replica.propose([{ kind: 'poweredOn', target, atMs, ...(error && { error }) }]);
+    replica.propose([{ kind: 'poweredOn', target, atMs, ...(error && { error }) }]);
   }
 }

@@ -23,9 +23,6 @@ type Context = Uses<
   | 'wallMs'
 >;
 
-/** Lowest feature level at which a node can be ordered to reset itself. */
-const RESET_LEVEL = 8;
-
 /** Called when a fencing request finishes. `confirmed` is true if it succeeded and any confirmation is committed. */
 export type FenceDone = (confirmed: boolean, reason: string) => void;
 
@@ -97,7 +94,6 @@ export class WatchdogFencing {
     const record = state.members.get(target);
     if (!isConfigured(facts) || record?.status !== 'admitted') return undefined;
     if (record.watchdogMs === null) return 'its watchdog is not armed';
-    if (state.featureLevel < RESET_LEVEL) return 'its watchdog can reset it only once all nodes are upgraded';
     const { voters, object } = consensus.members.members;
     const remains = (name: string) =>
       name !== target &&
@@ -136,7 +132,7 @@ export class WatchdogFencing {
 
   /** Returns the log entry that is due for a node, if one is. */
   next(record: MemberRecord): Extract<ReplicatedCommand, { kind: 'reset' | 'proof' }> | undefined {
-    const { replica, nowMs, wallMs, timing, waits } = this.#context;
+    const { replica, nowMs, wallMs, waits } = this.#context;
     const { name, status, incarnation, watchdogMs } = record;
     if (this.withheld.has(name) && !this.obstacle(name)) this.withheld.delete(name);
     const request = this.#requests.get(name);
@@ -158,13 +154,7 @@ export class WatchdogFencing {
     }
     const wait = this.#waits.get(name) ?? { sinceMs: this.#waitStartMs(name) };
     this.#waits.set(name, wait);
-    if (
-      waits.lasts(
-        WAITS.watchdog,
-        name,
-        stoppedByWatchdogMs(replica.state, { name, watchdogMs }, timing, wait),
-      )
-    )
+    if (waits.lasts(WAITS.watchdog, name, stoppedByWatchdogMs(replica.state, { name, watchdogMs }, wait)))
       return undefined;
     const confirmation = { target: name, targetIncarnation: incarnation, device: 'watchdog', atMs: wallMs };
     return {

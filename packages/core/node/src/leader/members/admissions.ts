@@ -1,5 +1,4 @@
 import {
-  ALL_OWNERS_LEVEL,
   awaitsReset,
   isBelowFloor,
   isLimited,
@@ -13,7 +12,6 @@ import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { KeyedProposals } from '../../replicated/keyed-proposals.ts';
-import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
 import { WAITS } from '../../waits.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import type { LeftRunningParts } from '../ownership/instances-left-running.ts';
@@ -187,11 +185,11 @@ export class Admissions {
   }
 
   #timingOf(record: MemberRecord, { incarnation, detectionMs, timingIndex }: Hello): ReplicatedCommand[] {
-    const { featureLevel, timing } = this.#context.replica.state;
-    if (detectionMs === undefined || detectionMs === record.detectionMs) return [];
-    if (isBelowFloor(this.#context.replica.state)) return [];
+    const { state } = this.#context.replica;
+    // An older daemon may still have to read an entry below the floor.
+    if (detectionMs === undefined || detectionMs === record.detectionMs || isBelowFloor(state)) return [];
     // A node that has yet to apply a change of the timing may adopt a longer timeout than it states.
-    if (featureLevel < RECORDED_TIMING_LEVEL || timingIndex !== timing.detection?.index) return [];
+    if (timingIndex !== state.timing.detection?.index) return [];
     return [{ kind: 'timing', node: record.name, incarnation, detectionMs }];
   }
 
@@ -231,8 +229,7 @@ export class Admissions {
     const receivedMs = membership.peer(name)?.lastHeardMs;
     const silence = receivedMs === undefined ? {} : { silentMs: nowMs - receivedMs };
     const { state, facts } = replica;
-    const held =
-      unsafe && state.featureLevel >= ALL_OWNERS_LEVEL ? [...state.ownershipRecords.heldAt(name)] : [];
+    const held = unsafe ? [...state.ownershipRecords.heldAt(name)] : [];
     const keeps = held.filter((each) => !isLimited(state, facts, each));
     const lost = { kind: 'lost', node: name, incarnation, unsafe, atMs: wallMs } as const;
     this.#commit(name, [keeps.length > 0 ? { ...lost, keeps } : lost], () => {

@@ -5,8 +5,6 @@ import type { Uses } from '../../node-context.ts';
 
 type Context = Uses<'timers' | 'replica' | 'nowMs'>;
 
-/** Lowest feature level at which transient node attributes are replicated in the log. */
-const LEVEL = 2;
 /** Attributes that stay out of the log: only the leader needs fail counts, and a burst of them would flood it. */
 const LEADER_ONLY = /^(fail-count|last-failure)-/;
 
@@ -112,8 +110,8 @@ export class AttributeCoordinator {
   #publish(): void {
     const { replica } = this.#context;
     const { state } = replica;
-    const now = `${this.#reports.version}/${state.memberVersion}/${state.featureLevel}`;
-    if (state.featureLevel < LEVEL || this.#proposing || this.#seen === now) return;
+    const now = `${this.#reports.version}/${state.memberVersion}`;
+    if (this.#proposing || this.#seen === now) return;
     this.#seen = now;
     const commands = [];
     for (const { name: node, incarnation, status } of state.members.values()) {

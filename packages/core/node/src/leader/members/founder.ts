@@ -1,5 +1,4 @@
 import type { Uses } from '../../node-context.ts';
-import { RECORDED_TIMING_LEVEL } from '../../timing.ts';
 
 type Context = Uses<'options' | 'replica' | 'wallMs'>;
 
@@ -21,10 +20,9 @@ export class Founder {
     const { name, peerId, addresses } = options;
     const base = { name, peerId, addresses, voter: true, witness: false, ticketPeerId: null };
     const { initialToleranceMs: toleranceMs = 0 } = options;
-    const hasTolerance = toleranceMs > 0 && replica.featureLevel >= RECORDED_TIMING_LEVEL;
     replica.propose([
       { kind: 'addMember', ...base, atMs: wallMs },
-      ...(hasTolerance ? [{ kind: 'clusterTiming', toleranceMs } as const] : []),
+      ...(toleranceMs > 0 ? [{ kind: 'clusterTiming', toleranceMs } as const] : []),
     ]);
   }
 }

@@ -1,4 +1,4 @@
-import { isLockable, SHUTDOWN_LOCK_LEVEL, shutdownLocks } from '@holdfast/cluster-state';
+import { isLockable, shutdownLocks } from '@holdfast/cluster-state';
 import type { TransitionSchedule } from '@holdfast/planning';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import type { Uses } from '../../node-context.ts';
@@ -8,7 +8,7 @@ type Context = Uses<'replica' | 'wallMs'>;
 /** Returns the command that locks the resources of a node that begins to shut down, if they are to be locked. */
 export function lockCommands({ replica, wallMs }: Context, node: string): ReplicatedCommand[] {
   const { state, facts } = replica;
-  if (!facts.value('shutdown-lock') || state.stopAll || state.featureLevel < SHUTDOWN_LOCK_LEVEL) return [];
+  if (!facts.value('shutdown-lock') || state.stopAll) return [];
   const resources = [...state.ownershipRecords.heldAt(node)].filter((id) => isLockable(facts, id));
   const sinceSeconds = Math.floor(wallMs / 1000);
   return resources.length === 0 ? [] : [{ kind: 'shutdownLocks', node, resources, sinceSeconds }];

@@ -1,4 +1,4 @@
-import { type TimedPart, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '@holdfast/cluster-state';
+import type { TimedPart } from '@holdfast/cluster-state';
 import type { WitnessObject } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import { POLL_MS, RESPONSE_TIMEOUT_MS } from '../../authority/witness-objects.ts';
@@ -34,7 +34,7 @@ export class WitnessObjectRotation implements TimedPart {
     if (members.voters.length !== 2 || members.voters.some(({ witness }) => witness)) return;
     const wanted = replica.facts.option('witness-object') || undefined;
     if (members.object === undefined && wanted === undefined) return;
-    if (replica.state.featureLevel < WITNESS_OBJECT_LEVEL || index > replica.consensus.commitIndex) return;
+    if (index > replica.consensus.commitIndex) return;
     if (members.object?.store === wanted && !this.#isSpent(members.object)) return;
     const object = wanted === undefined ? null : this.#newObject(wanted);
     if (object === undefined || (object === null && members.object === undefined)) return;
@@ -46,9 +46,8 @@ export class WitnessObjectRotation implements TimedPart {
   /** Returns true if the object can no longer decide a tie fairly: it is claimed, deleted, or has no markers. */
   #isSpent(object: WitnessObject | undefined): boolean {
     if (object === undefined) return false;
-    const { replica, witnessObjects, outbox, timers, nowMs } = this.#context;
-    if (object.voters === undefined && replica.state.featureLevel >= WITNESS_MARKER_LEVEL) return true;
-    if (witnessObjects.isOwn(object)) return true;
+    const { witnessObjects, outbox, timers, nowMs } = this.#context;
+    if (object.voters === undefined || witnessObjects.isOwn(object)) return true;
     const pollMs = nowMs < this.#claimsEndMs ? RECHECK_MS : POLL_MS;
     const answer = witnessObjects.query('look', object, nowMs, pollMs);
     timers.after('object store', answer === undefined || answer.problem !== undefined ? RECHECK_MS : pollMs);
@@ -75,7 +74,6 @@ export class WitnessObjectRotation implements TimedPart {
     if (testResult === undefined || testResult.problem !== undefined) return undefined;
     // The name is unique, because a leader proposes at most one object per term and log index.
     const name = `${options.clusterUuid}/${term}-${lastIndex + 1}`;
-    if (replica.state.featureLevel < WITNESS_MARKER_LEVEL) return { store, name };
     const voters = members.members.voters.map((voter) => voter.name);
     if (this.#next?.store !== store || this.#next.voters?.join() !== voters.join())
       this.#next = { store, name, voters };

@@ -16,8 +16,6 @@ interface Outstanding {
 
 /** Interval at which an acknowledged command is resent until it has finished, in milliseconds. */
 const RESEND_AFTER_ACK_MS = 1000;
-/** Lowest feature level at which a node distinguishes a resent command that it is executing from a stale one. */
-const RESEND_AFTER_ACK_LEVEL = 2;
 
 /**
  * Sends the commands of one transition and resends each until it has finished. A node ignores a duplicate of a running
@@ -73,13 +71,9 @@ export class CommandSender {
     if (this.#outstanding.size === 0) return;
     const { timers, timing, outbox } = this.#context;
     for (const entry of this.#outstanding.values()) {
-      if (!this.#isRepeated(entry) || !timers.hasPassed('command', entry.repeatAtMs)) continue;
+      if (!timers.hasPassed('command', entry.repeatAtMs)) continue;
       entry.repeatAtMs = timers.after('command', entry.received ? RESEND_AFTER_ACK_MS : timing.repeatMs);
       outbox.send(entry.to, entry.command);
     }
-  }
-
-  #isRepeated({ received }: Outstanding): boolean {
-    return !received || this.#context.replica.state.featureLevel >= RESEND_AFTER_ACK_LEVEL;
   }
 }

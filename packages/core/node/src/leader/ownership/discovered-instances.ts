@@ -19,7 +19,7 @@ type Context = Uses<'outbox' | 'replica' | 'wallMs'>;
 
 /**
  * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by
- * hand or by an older leader. The log must name their owner as for any other instance (S2), or they would be started
+ * hand. The log must name their owner as for any other instance (S2), or they would be started
  * elsewhere without fencing once the node is lost. A start by hand with `crm_resource` waits for this grant.
  */
 export class DiscoveredInstances {

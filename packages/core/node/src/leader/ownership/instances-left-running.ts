@@ -13,9 +13,6 @@ import type { TransitionPlanner } from '../transitions/transition-planner.ts';
 
 type Context = Uses<'replica'>;
 
-/** Lowest feature level at which the log can record that a node left with its services still running. */
-const LEAVE_RUNNING_LEVEL = 2;
-
 /** The leader components that determine what is still active on a leaving node. */
 export interface LeftRunningParts {
   readonly reports: ReportRegistry;
@@ -36,7 +33,7 @@ export function instancesLeftRunning(
   const { state } = replica;
   const entry = reports.current(name, incarnation);
   if (!entry || entry.inFlight.length > 0 || current.isBusy(name)) return undefined;
-  const unmanaged = new Set(state.featureLevel < LEAVE_RUNNING_LEVEL ? [] : planner.unmanagedOn(name));
+  const unmanaged = new Set(planner.unmanagedOn(name));
   const keepsRunning = (id: string) => unmanaged.has(ownershipSubject(id).resource);
   const keeps = new Set(state.ownershipRecords.heldAt(name));
   if (![...keeps].every(keepsRunning)) return undefined;

@@ -1,5 +1,4 @@
 import {
-  ALL_OWNERS_LEVEL,
   assessOwnership,
   hasArrived,
   hasRecord,
@@ -29,8 +28,6 @@ const NEEDS_GRANT: ReadonlySet<string> = new Set(['start', 'migrate_to', 'migrat
 /** The two steps of a live migration. The target may receive the service without running any operation itself. */
 const MIGRATING: ReadonlySet<string> = new Set(['migrate_to', 'migrate_from']);
 const ARRIVING = { arriving: true } as const;
-/** Lowest feature level at which every leader records the completion of a migration whose source is in the log. */
-const MIGRATION_SOURCE_LEVEL = 7;
 
 /** The changes to ownership records that one node's reports call for. */
 interface Findings {
@@ -90,20 +87,13 @@ export class OwnershipTracker {
   ownershipRecordFor(action: GraphAction, node: string): OwnershipRecord | undefined {
     if (!NEEDS_GRANT.has(action.operation)) return undefined;
     const { facts, state } = this.#context.replica;
-    const { members, featureLevel } = state;
-    // An older node does not recognize a fence device whose agent comes from a template, and demands a grant for it.
-    const primitive =
-      featureLevel < ALL_OWNERS_LEVEL
-        ? facts.primitives.get(action.resource?.id ?? '')?.primitive
-        : undefined;
-    const instance =
-      requiredOwnership(action) ?? (primitive?.template === undefined ? undefined : primitive.id);
+    const { members } = state;
+    const instance = requiredOwnership(action);
     if (instance === undefined) return undefined;
     const holder =
       action.operation === 'migrate_to' ? (action.attributes.CRM_meta_migrate_target ?? node) : node;
     const on = (name: string) => ({ node: name, incarnation: members.get(name)?.incarnation ?? 0 });
-    const from =
-      action.operation === 'migrate_to' && featureLevel >= MIGRATION_SOURCE_LEVEL ? { from: on(node) } : {};
+    const from = action.operation === 'migrate_to' ? { from: on(node) } : {};
     const isArriving = MIGRATING.has(action.operation) && facts.isExclusive(instance);
     return { instance, ...on(holder), ...(isArriving ? { ...ARRIVING, ...from } : {}) };
   }

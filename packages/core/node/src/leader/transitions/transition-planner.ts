@@ -38,8 +38,6 @@ export interface PlannerParts extends Omit<WalkParts, 'survey'> {
 
 const KEPT = 10;
 const MAX_WALKS = 8;
-/** Lowest feature level at which a node distinguishes a resent command that it is executing from a stale one. */
-const CONCURRENT_TRANSITIONS_LEVEL = 2;
 
 /**
  * Computes transitions with the policy engine, one at a time, and executes them. A change aborts a transition by
@@ -267,12 +265,8 @@ export class TransitionPlanner implements PlannerView {
   /** Applies a lookahead: fences nodes at once and starts the actions that are independent of those in flight. */
   #applyLookahead(computing: Computing, answer: PolicyAnswer): void {
     const { current, schedule, planned } = this.#parts;
-    const { state } = this.#context.replica;
     const fences = planned.fenceEarly(answer);
-    const mayBegin =
-      !schedule.hasPendingChanges &&
-      this.#walks.length < MAX_WALKS &&
-      state.featureLevel >= CONCURRENT_TRANSITIONS_LEVEL;
+    const mayBegin = !schedule.hasPendingChanges && this.#walks.length < MAX_WALKS;
     const part = mayBegin && this.#planning.executable(computing.input, answer, current.underWay());
     if (part && part.synapses.length > 0) this.#start(computing, answer, part);
     else if (fences) this.#keep(++current.newest, computing, answer);

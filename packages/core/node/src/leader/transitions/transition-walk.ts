@@ -92,8 +92,7 @@ export class TransitionWalk implements ActiveTransition {
     const action = walker.action(result.action);
     if (!action || executingNode(action) !== from) return;
     this.#dispatcher.commands.settle(result.action);
-    // A failed notification does not count as a failure, although nodes of older versions report it as one.
-    const done = result.outcome === 'done' || (action.operation === 'notify' && result.outcome === 'failed');
+    const done = result.outcome === 'done';
     const isConclusiveProbe =
       isProbe(action) && result.outcome !== 'refused' && CONCLUSIVE_CODES.has(result.rcCode);
     if ((done && !REPEATABLE.has(action.operation)) || isConclusiveProbe) this.#progress++;

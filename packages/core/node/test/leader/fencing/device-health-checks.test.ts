@@ -17,7 +17,7 @@ const HOUR_MS = 3_600_000;
 class FenceDeviceWorld extends InMemoryWorld {
   readonly sent: (FenceCommand & { readonly to: string; readonly atMs: number })[] = [];
 
-  constructor(names: readonly string[], featureLevel?: number) {
+  constructor(names: readonly string[]) {
     super();
     this.forecaster = forecastLoss;
     this.decode = (to, envelope) => {
@@ -25,7 +25,6 @@ class FenceDeviceWorld extends InMemoryWorld {
         if (part.kind === 'fence') this.sent.push({ ...part, to: to.name, atMs: this.nowMs });
       return envelope;
     };
-    if (featureLevel !== undefined) for (const name of names) this.featureLevels.set(name, featureLevel);
     bootCluster(this, names);
   }
 
@@ -162,14 +161,6 @@ describe('a node that does not monitor a fence device', () => {
     const asked = checker();
     world.kill(world.leader()?.name ?? '', true);
     expect(world.run(8000, () => world.fenceCancels.includes(asked))).toBe(true);
-  });
-
-  test('is sent no health check if a node of feature level 2 would mistake it for a fence command', () => {
-    const world = new FenceDeviceWorld(['n1', 'n2'], 2);
-    const watcher = world.configureDevice();
-    world.run(60_000);
-    expect(world.sent).toEqual([]);
-    expect(world.confirmationOf(watcher)).toBe(true);
   });
 });
 

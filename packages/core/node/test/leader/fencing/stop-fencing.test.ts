@@ -9,8 +9,8 @@ const app = (node: string, rest = '') =>
   `primitive app ocf:test:Dummy op monitor interval=1s ${rest}\nlocation near app 100: ${node}`;
 
 /** Returns a cluster whose hosts boot again after a fencing, and in which `app` then fails and cannot be stopped. */
-function afterBadUpdate(text: string, nodes = NODES, featureLevel?: number): CrmCluster {
-  const cluster = new CrmCluster(`${FENCING}\n${WEB}\n${text}`, nodes, featureLevel);
+function afterBadUpdate(text: string, nodes = NODES): CrmCluster {
+  const cluster = new CrmCluster(`${FENCING}\n${WEB}\n${text}`, nodes);
   cluster.rebootMs = 3000;
   for (const node of nodes)
     for (const operation of ['monitor', 'stop']) cluster.faults.set(`${node} ${operation} app`, 1);
@@ -76,10 +76,5 @@ describe('a resource that cannot be stopped on any node', () => {
     ['in the defaults', `${app('n3')}\nop_defaults on-fail=fence`],
   ])('costs further nodes with on-fail=fence %s', (_, text) => {
     expect(fenced(afterBadUpdate(text)).length).toBeGreaterThan(1);
-  });
-
-  test('is not recorded below feature level 9, whose entries an older node could not read', () => {
-    const cluster = afterBadUpdate(app('n3'), NODES, 8);
-    expect(fenced(cluster).length).toBeGreaterThan(1);
   });
 });

@@ -1,16 +1,6 @@
 // @module-tag system
 
-import {
-  bootCluster,
-  CrmCluster,
-  clusterWith,
-  configure,
-  FENCING,
-  InMemoryWorld,
-  NODES,
-  resets,
-  service,
-} from '@holdfast/in-memory-cluster';
+import { CrmCluster, clusterWith, FENCING, NODES, resets, service } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 
 const WATCHDOG = 'property fencing-watchdog-timeout=5s';
@@ -222,22 +212,4 @@ describe('a reachable node that must be fenced', () => {
     world.run(20_000);
     expect(resets(world)).toEqual([]);
   });
-});
-
-test('timing and resets enter the log only once every node supports feature level 8', () => {
-  const world = new InMemoryWorld();
-  world.featureLevels.set('n2', 7);
-  bootCluster(world, NODES);
-  configure(world, WATCHDOG, on('db', 'n3'));
-  world.run(4000);
-  world.faults.set('n3 stop db', 1);
-  configure(world, 'location away db -inf: n3');
-  world.run(20_000);
-  const newKinds = () => new Set(JSON.stringify(world.host('n1').entries).match(/"kind":"(timing|reset)"/g));
-  expect([newKinds().size, resets(world), world.where('db')]).toEqual([0, [], ['n3']]);
-  world.kill('n2', false);
-  world.featureLevels.delete('n2');
-  world.boot('n2');
-  world.run(30_000);
-  expect([newKinds().size, resets(world), world.where('db').length]).toEqual([2, ['n3'], 1]);
 });

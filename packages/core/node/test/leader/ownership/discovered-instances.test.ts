@@ -7,11 +7,10 @@ import {
   type Primitive,
   type Resource,
 } from '@holdfast/model';
-import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
+import { guardUnrecordedInstances } from '../../../../cluster-state/src/earlier/unrecorded-instances.ts';
 import { newMember } from '../../../../cluster-state/src/replicated/member-record.ts';
 import { ReplicatedState } from '../../../../cluster-state/src/replicated/replicated-state.ts';
-import { guardUnrecordedInstances } from '../../../../cluster-state/src/replicated/unrecorded-instances.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -113,9 +112,8 @@ describe('without fencing, an instance that may be running on a node without a g
   });
 });
 
-// At level 1, a node does not report which instances it has started or found.
-test.each([1, FEATURE_LEVEL])('a failed probe does not make its node an owner (level %i)', (level) => {
-  const cluster = new CrmCluster('property fencing-enabled=false', NAMES, level);
+test('a failed probe does not make its node an owner', () => {
+  const cluster = new CrmCluster('property fencing-enabled=false', NAMES);
   cluster.byParameter = true;
   cluster.faults.set('n3 monitor web', 2);
   cluster.load(`${service('web')}\nlocation home web 100: n1`, 5000);

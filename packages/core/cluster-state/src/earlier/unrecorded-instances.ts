@@ -1,7 +1,6 @@
 /**
  * Below feature level 8, anonymous instances and shared promoted roles may have no ownership records, so applying a
- * change that makes them exclusive creates the records. Every version must apply those log entries identically (S5).
- * The classification in this file is therefore part of formats 1 to 7: do not correct it or use it for anything else.
+ * change that makes them exclusive creates the records. The classification in this file is part of formats 1 to 7.
  */
 
 import {
@@ -13,7 +12,7 @@ import {
   type Resource,
   resourceBlocks,
 } from '@holdfast/model';
-import type { StateFields } from './state-fields.ts';
+import type { StateFields } from '../replicated/state-fields.ts';
 
 /** Lowest feature level with records for the instance of a clone with `clone-max=1`, and for removed instances. */
 const CLONE_OWNERS_LEVEL = 7;
