@@ -230,8 +230,8 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression(
         'core/node/src/permissions/may-release.ts',
-        'sinceMs + leaseOf(state, name, timing)',
-        'sinceMs + timing.leaseMs',
+        'sinceMs + leaseOf(state, name)',
+        'sinceMs + Math.min(...[...state.members.keys()].map((each) => leaseOf(state, each)))',
       ),
       // The lengthened watchdog timeout also covers a longer lease.
       expression(

@@ -146,10 +146,14 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
   },
   'failed-probe': {
     patches: [
-      expression('core/node/src/leader/ownership/discovered-instances.ts', 'isFailedProbe(history)', 'false'),
+      expression(
+        'core/node/src/leader/ownership/discovered-instances.ts',
+        'isFailedProbe(history) || !isKnown(history)',
+        'false',
+      ),
     ],
     file: 'core/node/test/leader/ownership/discovered-instances.test.ts',
-    test: 'does not make its node an owner (level 1)',
+    test: 'does not make its node an owner',
   },
   'shutdown-is-no-progress': {
     patches: [

@@ -201,11 +201,12 @@ describe('the brief status', () => {
 
   test('treats a lost witness as only a warning, because it runs no resources', () => {
     const nodes = [node('n1'), node('n2'), node('w', { state: 'unclean', witness: true })];
-    const warnings = ['2 of 3 votes, without w. No redundancy: one more node failure loses quorum.'];
-    expect(brief({ nodes, warnings })).toContain(
+    const text = '2 of 3 votes, without w. No redundancy: one more node failure loses quorum.';
+    const warnings = warningFields([statusWarning('QUORUM_AT_RISK', text)]);
+    expect(brief({ nodes, ...warnings })).toContain(
       '! w is lost (witness, runs no resources)\n! 2 of 3 votes, without w',
     );
-    expect(checkExit(status({ nodes, warnings }))).toBe(1);
+    expect(checkExit(status({ nodes, ...warnings }))).toBe(1);
   });
 
   test('on a node that left does not list that node among the unreachable ones', () => {

@@ -115,7 +115,7 @@ test('a power device goes before a fabric device that would not release everythi
 test('a node that was fenced without a reboot stops its instance of a clone that was deleted meanwhile', () => {
   const world = new CrmCluster(
     `primitive port stonith:fence_scsi params pcmk_host_list="n1 n2 n3" meta provides=unfencing
-    \n${service('app')}\nclone apps app`,
+    \n${service('app', 'meta requires=unfencing')}\nclone apps app`,
   );
   world.kill('n3', false);
   world.run(5000);
