@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as agentSdk from '@holdfast/agent-sdk';
 import * as client from '@holdfast/client';
 import { CATALOGUE, CLUSTER_OPTIONS, EXIT } from '@holdfast/model';
-import * as protocol from '@holdfast/protocol';
+import { CONTROL_PATHS } from '@holdfast/protocol';
 import { SETTINGS } from '../../packages/programs/daemon/src/configuration/local-configuration.ts';
 import { loadCommands } from './generated-docs.ts';
 import { ROOT } from './source-files.ts';
@@ -11,7 +11,6 @@ import { ROOT } from './source-files.ts';
 const LIBRARIES = {
   '@holdfast/agent-sdk': agentSdk,
   '@holdfast/client': client,
-  '@holdfast/protocol': protocol,
 };
 const AGENTS = join(ROOT, 'resource-agents');
 
@@ -23,7 +22,7 @@ export async function surfaceLines(): Promise<string[]> {
   const lines = [
     ...(await commandLines()),
     ...Object.entries(LIBRARIES).flatMap(([name, library]) => libraryLines(name, library)),
-    ...Object.values(protocol.CONTROL_PATHS).map((route) => `route ${route}`),
+    ...Object.values(CONTROL_PATHS).map((route) => `route ${route}`),
     ...SETTINGS.map((name) => `setting ${name}`),
     ...[...CLUSTER_OPTIONS.keys()].map((name) => `option ${name}`),
     ...(await agentLines()),
@@ -36,10 +35,10 @@ export async function surfaceLines(): Promise<string[]> {
 async function commandLines(): Promise<string[]> {
   return [...(await loadCommands())].flatMap(([name, command]) => {
     const id = name.replaceAll(' ', ':');
-    const { hiddenAliases = [], args = {}, baseFlags, flags, enableJsonFlag } = command;
+    const { args = {}, baseFlags, flags, enableJsonFlag } = command;
     const all = Object.entries({ ...baseFlags, ...flags });
     return [
-      ...[id, ...hiddenAliases].map((each) => `command ${each}`),
+      `command ${id}`,
       ...Object.keys(args).map((arg) => `command ${id} argument ${arg}`),
       ...all.map(([flag, { char }]) => `command ${id} flag --${flag}${char ? ` -${char}` : ''}`),
       ...all.flatMap(([, { aliases = [] }]) => aliases.map((flag) => `command ${id} flag --${flag}`)),
