@@ -23,7 +23,7 @@ test('every flag that is about a length of time is a duration', () => {
     ({ name, flag }) =>
       flag.type === 'option' &&
       flag.helpValue !== 'DURATION' &&
-      (/^(wait|within|days|tolerance|valid-for)$|timeout$/.test(name) ||
+      (/^(wait|within|tolerance|valid-for)$|timeout$/.test(name) ||
         /^(seconds|minutes|days|how long|lifetime|timeout)|in seconds/i.test(flag.description ?? '')),
   );
   // `status --wait` names a condition, and has `--within` for the time.
@@ -31,7 +31,7 @@ test('every flag that is about a length of time is a duration', () => {
 });
 
 test('every duration takes units, keeps the meaning of a bare number, and has the same error', async () => {
-  const BARE_MS: Record<string, number> = { 'valid-for': 60_000, days: 86_400_000 };
+  const BARE_MS: Record<string, number> = { 'valid-for': 60_000 };
   // These keep their text, which the command passes to `readDuration` with limits that depend on the cluster.
   const READ_LATER = ['for', 'tolerance', 'detection-timeout'];
   const durations = flags.filter(

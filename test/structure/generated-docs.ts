@@ -36,7 +36,6 @@ interface CommandClass {
   readonly description?: string;
   readonly usage?: string;
   readonly aliases?: readonly string[];
-  readonly hiddenAliases?: readonly string[];
   readonly hidden?: boolean;
   readonly examples?: readonly string[];
   readonly args?: Readonly<Record<string, { readonly description?: string; readonly required?: boolean }>>;

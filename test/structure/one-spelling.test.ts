@@ -9,9 +9,8 @@ const commands = [...(await loadCommands())];
 
 /** Patterns for the spellings that still work, but that nobody needs to learn. */
 const HIDDEN = commands
-  .flatMap(([name, { hidden, hiddenAliases = [], flags = {} }]) => [
+  .flatMap(([name, { hidden, flags = {} }]) => [
     ...(hidden ? [name] : []),
-    ...hiddenAliases.map((each) => each.replaceAll(':', ' ')),
     ...Object.entries(flags)
       .flatMap(([flag, each]) => (each.hidden ? [flag] : (each.aliases ?? [])))
       .map((flag) => `${name} [^\`"]*--${flag}`),
@@ -24,8 +23,8 @@ function mentions(path: string, lines: readonly string[]): string[] {
   return lines.filter((line) => MENTION.test(line)).map((line) => `${path}: ${line.trim()}`);
 }
 
-test('hidden commands, aliases and flags are recognized', () => {
-  const lines = ['holdfast node ready n1', '`resource unmove`', 'holdfast example redis --for n1'];
+test('hidden commands and flags are recognized', () => {
+  const lines = ['holdfast node ready n1', '`resource locate`', 'holdfast example redis --for n1'];
   expect(mentions('', [...lines, 'crm node ready n1', 'holdfast example redis --force'])).toHaveLength(3);
 });
 

@@ -19,6 +19,17 @@ import { ROOT } from './source-files.ts';
 
 const SCHEMAS = '#/components/schemas/';
 const ERROR_RESPONSE = { $ref: '#/components/responses/Error' };
+/** The routes that only Holdfast's own programs call. */
+const INTERNAL_ROUTES: readonly (keyof typeof CONTROL_PATHS)[] = [
+  'databaseSetup',
+  'development',
+  'dlm',
+  'dlmView',
+  'machines',
+  'witnessStore',
+];
+const INTERNAL_NOTE =
+  "Internal: only Holdfast's own programs call this route, and any release may change it.";
 /** Nearly every version adds error codes, so they are not an enumeration that a generated client would enforce. */
 const ERROR_CODE_AS_STRING: SubNodeParser = {
   supportsNode: (node) => ts.isTypeAliasDeclaration(node) && node.name.text === 'ErrorCode',
@@ -137,6 +148,7 @@ function operation(name: string, method: string, { description = '', properties 
   const [summary, ...details] = description.split(/(?<=\.)\s+/);
   if (!summary) throw new Error(`the route ${name} has no comment in ControlApi`);
   const { request, response, events } = properties;
+  const isInternal = INTERNAL_ROUTES.some((each) => each === name);
   const input =
     method === 'GET'
       ? { parameters: request && parameters(request) }
@@ -144,7 +156,8 @@ function operation(name: string, method: string, { description = '', properties 
   return {
     operationId: name,
     summary,
-    description: details.join(' ') || undefined,
+    description: [...(isInternal ? [INTERNAL_NOTE] : []), ...details].join(' ') || undefined,
+    'x-internal': isInternal || undefined,
     ...input,
     responses: {
       200: events

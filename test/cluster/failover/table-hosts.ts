@@ -166,7 +166,7 @@ export class TableHosts extends HoldfastCluster {
     if (this.#store) {
       writeFileSync(join(this.machine(first).disk, 'key'), 'ID SECRET\n');
       const store = `http://${CLIENT_ADDRESS}:${STORE_PORT}/table/ha`;
-      await this.holdfast(first, `cluster witness ${store} --key-file /srv/key`);
+      await this.holdfast(first, `cluster tiebreaker ${store} --key-file /srv/key`);
     }
     await pause(WARM_UP_MS);
   }

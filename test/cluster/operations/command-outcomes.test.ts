@@ -141,7 +141,7 @@ test('a runtime record survives undo and backups, and appears in no diff or vers
 
 test('a token and a key are read from a pipe whose input arrives late', async () => {
   const { out } = await shell(`(sleep 2; echo) | holdfast cluster join &
-    (sleep 2; echo word) | holdfast cluster witness http://127.0.0.1:9/bucket/folder --key-file - & wait`);
+    (sleep 2; echo word) | holdfast cluster tiebreaker http://127.0.0.1:9/bucket/folder --key-file - & wait`);
   expect(out).toContain('no join token was given');
   expect(out).toContain('invalid access key: expected the key ID and the secret');
 });

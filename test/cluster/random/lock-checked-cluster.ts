@@ -52,7 +52,7 @@ export class LockCheckedCluster extends NamespaceCluster {
       const words = [inHarness('rack/object-server.mjs'), CLIENT_ADDRESS, String(STORE_PORT)];
       this.#store = this.network.spawnInteractive(process.execPath, ...words);
       await once(this.#store.stdout!, 'data');
-      await this.machines[0]?.holdfast(`cluster witness http://${CLIENT_ADDRESS}:${STORE_PORT}/shop/ha`);
+      await this.machines[0]?.holdfast(`cluster tiebreaker http://${CLIENT_ADDRESS}:${STORE_PORT}/shop/ha`);
     }
   }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { isUnheard, type StatusReport } from '../../../packages/libraries/client/src/index.ts';
+import { isUnheard } from '../../../packages/core/health/src/index.ts';
+import type { StatusReport } from '../../../packages/libraries/client/src/index.ts';
 import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 import { ROOT } from '../paths.ts';
 import { Rack, VIRTUAL_IP } from '../rack/rack.ts';

@@ -1,4 +1,4 @@
-import { lossOf } from '@holdfast/client';
+import { lossOf } from '@holdfast/health';
 import { forecastLoss } from '@holdfast/in-memory-cluster';
 import type { ClusterInformation } from '@holdfast/model';
 import type { LossForecast, LostService } from '@holdfast/protocol';

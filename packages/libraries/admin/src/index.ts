@@ -147,6 +147,7 @@ export { explainPlacement, explainWithoutLeader } from './status/explain-placeme
 export { formatPool, type PoolView, readPools } from './status/format-pool.ts';
 export { formatResources } from './status/format-resources.ts';
 export { describeLongestFailover, formatNodes } from './status/format-status.ts';
+export { type LinkRow, linkRows } from './status/link-rows.ts';
 export { liveScores } from './status/live-scores.ts';
 export { heldGuestOf, MigrationWatch } from './status/migration-watch.ts';
 export { CHECK_EXIT, checkExit } from './status/one-line-status.ts';

@@ -1,4 +1,4 @@
-import { IMAGE_RUNTIMES, type ImageRequest } from '@holdfast/client';
+import type { ImageRequest } from '@holdfast/client';
 import {
   type Configuration,
   type GraphAction,
@@ -9,6 +9,7 @@ import {
   resourceParts,
 } from '@holdfast/model';
 import type { PolicyResult } from '@holdfast/policy-engine';
+import { IMAGE_RUNTIMES } from '@holdfast/protocol';
 import type { Preview } from './change-preview.ts';
 
 /** An image that a change needs on a node. */

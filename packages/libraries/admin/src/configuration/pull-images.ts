@@ -1,5 +1,7 @@
-import { type ControlClient, IMAGE_PULL_TIMEOUT_MS, type ImageReport, listed } from '@holdfast/client';
+import type { ControlClient, ImageReport } from '@holdfast/client';
+import { listed } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
+import { IMAGE_PULL_TIMEOUT_MS } from '@holdfast/protocol';
 import type { NeededImage } from './needed-images.ts';
 
 /** The problems with the images that a change needs. */

@@ -1,5 +1,5 @@
-import { type ControlClient, lossOf } from '@holdfast/client';
-import { degradedInstances } from '@holdfast/health';
+import type { ControlClient } from '@holdfast/client';
+import { degradedInstances, lossOf } from '@holdfast/health';
 import { standbyRisks } from '../database/standby-risks.ts';
 import type { Preview } from './change-preview.ts';
 import { drbdStandbyRisks } from './drbd-standby-risks.ts';

@@ -1,11 +1,5 @@
-import {
-  type ControlClient,
-  type FailureReport,
-  isUnheard,
-  noLeaderError,
-  type StatusReport,
-} from '@holdfast/client';
-import { degradedInstances } from '@holdfast/health';
+import type { ControlClient, FailureReport, StatusReport } from '@holdfast/client';
+import { degradedInstances, isUnheard } from '@holdfast/health';
 import {
   type ClusterInformation,
   type CopyReport,
@@ -14,6 +8,7 @@ import {
   resourceIdOf,
   resourceValues,
 } from '@holdfast/model';
+import { noLeaderError } from '@holdfast/protocol';
 import { previewChange } from '../configuration/change-preview.ts';
 import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
 import { readDatabases, valueIn } from './read-databases.ts';

@@ -1,13 +1,6 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
-import {
-  type FailureReport,
-  type NodeReport,
-  type ResourceReport,
-  reasonsByNode,
-  type StatusReport,
-  withBundlesJoined,
-} from '@holdfast/client';
+import type { FailureReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
 import { bundleOfPart, type Configuration, primitivesOf, type Resource } from '@holdfast/model';
 import {
@@ -18,6 +11,7 @@ import {
   type PolicyResult,
   summarizeResource,
 } from '@holdfast/policy-engine';
+import { reasonsByNode, withBundlesJoined } from '@holdfast/protocol';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import type { CibFile } from './cib-file.ts';
 

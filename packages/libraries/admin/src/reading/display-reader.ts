@@ -1,11 +1,12 @@
 import { setTimeout } from 'node:timers/promises';
-import { type ControlClient, lacksMajority, type StatusReport } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
 import {
   type ClusterInformation,
   HoldfastError,
   type RevisionedConfiguration,
   revisionedConfigurationFromJson,
 } from '@holdfast/model';
+import { lacksMajority } from '@holdfast/protocol';
 import { previewChange } from '../configuration/change-preview.ts';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import { isConfirmed, type Staleness, stalenessOf } from './staleness.ts';

@@ -1,4 +1,5 @@
-import { type ControlClient, isUnheard, type StatusReport } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
+import { isUnheard } from '@holdfast/health';
 import { formatAge } from '../status/format-status.ts';
 
 /** Says that an answer comes from one node's copy, which no leader has confirmed. `--json` prints it as `stale`. */

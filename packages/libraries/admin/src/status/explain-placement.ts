@@ -1,11 +1,5 @@
-import {
-  isDrained,
-  leaderlessCauses,
-  listed,
-  replicasOf,
-  type StatusReport,
-  warningsOf,
-} from '@holdfast/client';
+import { type StatusReport, warningsOf } from '@holdfast/client';
+import { isDrained, listed } from '@holdfast/health';
 import { type ClusterInformation, resourceIdOf } from '@holdfast/model';
 import {
   computeTransition,
@@ -13,6 +7,7 @@ import {
   FAILURE_SOURCES,
   type ResourceExplanation,
 } from '@holdfast/policy-engine';
+import { leaderlessCauses, replicasOf } from '@holdfast/protocol';
 import { explainTickets } from './explain-tickets.ts';
 import { explainState, isRunning, nodesOf, reportsOf } from './resource-state.ts';
 

@@ -1,4 +1,5 @@
-import { listed, type NodeReport } from '@holdfast/client';
+import type { NodeReport } from '@holdfast/client';
+import { listed } from '@holdfast/health';
 
 /** With more nodes than this, lists of nodes are folded. */
 const MAX_LISTED_NODES = 16;

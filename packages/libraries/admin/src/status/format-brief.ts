@@ -1,17 +1,21 @@
 import {
-  countServices,
   headlineOf,
-  isUnheard,
   levelOf,
-  listed,
   type Problem,
   problemsOf,
   type ResourceReport,
   type StatusReport,
   sentenceOf,
-  ticketStateText,
 } from '@holdfast/client';
-import { commandOf, explanationOf, proseOf } from '@holdfast/health';
+import {
+  commandOf,
+  countServices,
+  explanationOf,
+  isUnheard,
+  listed,
+  proseOf,
+  ticketStateText,
+} from '@holdfast/health';
 import { nodeNames } from './fold-nodes.ts';
 import { formatAge } from './format-status.ts';
 import { instancesOf } from './resource-state.ts';

@@ -1,5 +1,6 @@
-import { type LinkQuality, linkRows } from '@holdfast/client';
+import type { LinkQuality } from '@holdfast/client';
 import { formatTable } from '@holdfast/model';
+import { linkRows } from './link-rows.ts';
 import type { Paint } from './terminal-colours.ts';
 
 const MAX_LISTED_LINKS = 16;

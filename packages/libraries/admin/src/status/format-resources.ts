@@ -1,5 +1,6 @@
-import { type CopyReport, type ResourceReport, withBundlesSplit } from '@holdfast/client';
+import type { CopyReport, ResourceReport } from '@holdfast/client';
 import { mayRunUnseen } from '@holdfast/health';
+import { withBundlesSplit } from '@holdfast/protocol';
 import { nodeNames } from './fold-nodes.ts';
 import { instancesOf } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';

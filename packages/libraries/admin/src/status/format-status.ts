@@ -1,13 +1,5 @@
-import {
-  countServices,
-  type FailureReport,
-  type FenceReport,
-  type NodeReport,
-  type StatusReport,
-  type TicketReport,
-  ticketStateText,
-} from '@holdfast/client';
-import { disabledFenceDevices, retryAfter } from '@holdfast/health';
+import type { FailureReport, FenceReport, NodeReport, StatusReport, TicketReport } from '@holdfast/client';
+import { countServices, disabledFenceDevices, retryAfter, ticketStateText } from '@holdfast/health';
 import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { foldNodes } from './fold-nodes.ts';
 import { formatLinks } from './format-links.ts';

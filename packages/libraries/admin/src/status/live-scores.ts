@@ -1,4 +1,5 @@
-import { type ControlClient, lacksMajority, type StatusReport } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
+import { lacksMajority } from '@holdfast/protocol';
 import { previewChange } from '../configuration/change-preview.ts';
 
 /** Formats the cluster's current placement and promotion scores, one per line. @throws HoldfastError */

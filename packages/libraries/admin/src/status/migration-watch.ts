@@ -1,4 +1,5 @@
-import { describeFailed, type FailureReport, type ResourceReport, type StatusReport } from '@holdfast/client';
+import type { FailureReport, ResourceReport, StatusReport } from '@holdfast/client';
+import { describeFailed } from '@holdfast/health';
 import { resourceIdOf } from '@holdfast/model';
 import { instancesOf, reportsOf } from './resource-state.ts';
 

@@ -1,4 +1,5 @@
-import { headlineOf, isUnheard, levelOf, listed, problemsOf, type StatusReport } from '@holdfast/client';
+import { headlineOf, levelOf, problemsOf, type StatusReport } from '@holdfast/client';
+import { isUnheard, listed } from '@holdfast/health';
 
 /** The exit codes of a Nagios-style monitoring plugin. */
 export const CHECK_EXIT = { well: 0, warning: 1, critical: 2, unknown: 3 } as const;

@@ -1,4 +1,5 @@
-import { type ControlClient, isUnheard, type StatusReport } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
+import { isUnheard } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import { MigrationWatch } from './migration-watch.ts';
 import { explainState, instancesOf, isRunning, isStopped, nodesOf, reportsOf } from './resource-state.ts';

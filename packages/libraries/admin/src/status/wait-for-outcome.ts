@@ -1,12 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type ControlClient,
-  isUnheard,
-  type ResourceReport,
-  type StatusReport,
-  warningsOf,
-} from '@holdfast/client';
-import { assessResource, degradedInstances } from '@holdfast/health';
+import { type ControlClient, type ResourceReport, type StatusReport, warningsOf } from '@holdfast/client';
+import { assessResource, degradedInstances, isUnheard } from '@holdfast/health';
 import { HoldfastError, resourceIdOf } from '@holdfast/model';
 import { explainState, isStopped } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';

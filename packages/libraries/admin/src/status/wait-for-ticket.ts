@@ -1,4 +1,5 @@
-import { type ControlClient, isUnheard, listed, type StatusReport } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
+import { isUnheard, listed } from '@holdfast/health';
 import { explainState, reportsOf } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
 import { obstacleTo } from './wait-obstacle.ts';

@@ -1,10 +1,5 @@
-import {
-  describeFailed,
-  isUnheard,
-  type ResourceReport,
-  type StatusReport,
-  warningsOf,
-} from '@holdfast/client';
+import { type ResourceReport, type StatusReport, warningsOf } from '@holdfast/client';
+import { describeFailed, isUnheard } from '@holdfast/health';
 import { HoldfastError, resourceIdOf } from '@holdfast/model';
 import { explainState, mayStillRun } from './resource-state.ts';
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ControlClient, isUnheard, type StatusReport } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
+import { isUnheard } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import { previewChange } from '../configuration/change-preview.ts';
 import { explainState, reportsOf } from './resource-state.ts';

@@ -1,13 +1,9 @@
-import {
-  countServices,
-  type ImageReport,
-  resourceProblems,
-  type StatusReport,
-  withBundlesJoined,
-} from '@holdfast/client';
+import type { ImageReport, StatusReport } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
+import { countServices, resourceProblems } from '@holdfast/health';
 import { type ClusterInformation, ConfigurationFacts } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
+import { withBundlesJoined } from '@holdfast/protocol';
 import { nodeLossForecast, settle, whyNotPlaced } from '@holdfast/what-if';
 import { expect, test } from 'vitest';
 import { policyAnswer } from '../../../../core/planning/src/answer/policy-answer.ts';

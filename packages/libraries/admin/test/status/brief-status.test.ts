@@ -1,4 +1,5 @@
-import { lossOf, type StatusReport } from '@holdfast/client';
+import type { StatusReport } from '@holdfast/client';
+import { lossOf } from '@holdfast/health';
 import { reasonsByNode, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { formatBrief } from '../../src/status/format-brief.ts';

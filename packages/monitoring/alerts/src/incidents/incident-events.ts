@@ -1,4 +1,4 @@
-import { listed } from '@holdfast/client';
+import { listed } from '@holdfast/health';
 import type { Logger, LogRecord } from '@holdfast/ports';
 import type { EventFields, EventName, Outage } from '@holdfast/protocol';
 

@@ -1,5 +1,5 @@
-import { durationText, listed } from '@holdfast/client';
-import { assessResource, isService } from '@holdfast/health';
+import { durationText } from '@holdfast/client';
+import { assessResource, isService, listed } from '@holdfast/health';
 import {
   type Incident,
   type Outage,

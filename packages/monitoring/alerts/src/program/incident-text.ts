@@ -1,5 +1,5 @@
-import { durationText, listed } from '@holdfast/client';
-import { runbookOf } from '@holdfast/health';
+import { durationText } from '@holdfast/client';
+import { listed, runbookOf } from '@holdfast/health';
 import type { Incident } from '@holdfast/protocol';
 import type { AlertMessage } from './message.ts';
 

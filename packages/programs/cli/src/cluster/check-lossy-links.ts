@@ -1,4 +1,5 @@
-import { listed, type MachinesReport, type StatusReport } from '@holdfast/client';
+import type { MachinesReport, StatusReport } from '@holdfast/client';
+import { listed } from '@holdfast/health';
 
 const ACTION = 'check the cables, switch ports and error counters (ip -s link) on that path';
 

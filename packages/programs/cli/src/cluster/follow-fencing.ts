@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
-import { type ControlClient, fencingFailure, type StatusReport } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
+import { fencingFailure } from '@holdfast/protocol';
 
 /** Timeout of the fencing request, longer than the daemon's own. If it expires, the status gives the outcome. */
 const REQUEST_TIMEOUT_MS = 150_000;

@@ -1,4 +1,5 @@
-import { type ControlClient, listed } from '@holdfast/client';
+import type { ControlClient } from '@holdfast/client';
+import { listed } from '@holdfast/health';
 import { compareVersions, HoldfastError } from '@holdfast/model';
 import type { ShutdownOutcome } from './wait-for-shutdown.ts';
 

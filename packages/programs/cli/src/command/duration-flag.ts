@@ -60,10 +60,7 @@ export function forText(duration: string | undefined): string {
   return duration === undefined ? '' : ` for ${duration.replace(/\d$/, '$& s')}`;
 }
 
-/** Returns a flag with a name that the help omits: its own, or further ones. */
-export function withHiddenName<T>(
-  flag: T,
-  names: { readonly hidden: true } | { readonly aliases: string[] },
-): T {
+/** Returns a flag with further names, which the help omits. */
+export function withHiddenName<T>(flag: T, names: { readonly aliases: string[] }): T {
   return { ...flag, ...names };
 }

@@ -7,7 +7,8 @@ import {
   requireConsent,
   withoutNode,
 } from '@holdfast/admin';
-import { listed, type StatusReport } from '@holdfast/client';
+import type { StatusReport } from '@holdfast/client';
+import { listed } from '@holdfast/health';
 import type { ClusterInformation, CostKind, RevisionedConfiguration } from '@holdfast/model';
 import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';

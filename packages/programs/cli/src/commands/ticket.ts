@@ -5,13 +5,8 @@ import {
   releasedResources,
   waitForTicketRelease,
 } from '@holdfast/admin';
-import {
-  type ControlClient,
-  listed,
-  type ResourceReport,
-  type StatusReport,
-  ticketStateText,
-} from '@holdfast/client';
+import type { ControlClient, ResourceReport, StatusReport } from '@holdfast/client';
+import { listed, ticketStateText } from '@holdfast/health';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { type ToolResult, timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';

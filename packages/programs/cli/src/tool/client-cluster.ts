@@ -5,14 +5,7 @@ import {
   fetchConfiguration,
   stalenessOf,
 } from '@holdfast/admin';
-import {
-  type ApiResponse,
-  type ControlClient,
-  noLeaderError,
-  type PreviewAnswer,
-  type StateAnswer,
-  type StatusReport,
-} from '@holdfast/client';
+import type { ApiResponse, ControlClient, PreviewAnswer, StateAnswer, StatusReport } from '@holdfast/client';
 import {
   HoldfastError,
   type RevisionedConfiguration,
@@ -21,6 +14,7 @@ import {
 } from '@holdfast/model';
 import type { Cluster, ClusterNode, CommandRequest } from '@holdfast/pacemaker-tools';
 import { unpackCluster } from '@holdfast/policy-engine';
+import { noLeaderError } from '@holdfast/protocol';
 
 /** The configuration and the state, as read together. */
 interface Snapshot extends StateAnswer {

@@ -1,4 +1,4 @@
-import type { LinkRow } from '@holdfast/client';
+import type { LinkRow } from '@holdfast/admin';
 import { useShortened } from './shortened.tsx';
 
 /** Lists the measurements of a node's links, those with a problem first. */

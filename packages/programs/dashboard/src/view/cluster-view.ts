@@ -1,4 +1,5 @@
-import type { LinkRow, ProblemLevel } from '@holdfast/client';
+import type { LinkRow } from '@holdfast/admin';
+import type { ProblemLevel } from '@holdfast/client';
 import type { OperatorAction } from '../actions/operator-action.ts';
 
 /** The cluster state that the dashboard displays, as one node sees it. */

@@ -1,12 +1,5 @@
-import {
-  linkRows,
-  type NodeReport,
-  type ResourceReport,
-  replicasOf,
-  reportedId,
-  type StatusReport,
-  ticketStateText,
-} from '@holdfast/client';
+import { linkRows } from '@holdfast/admin';
+import type { NodeReport, ResourceReport, StatusReport } from '@holdfast/client';
 import {
   assess,
   headlineOf,
@@ -15,8 +8,10 @@ import {
   type NodeHealth,
   type Problem,
   type ResourceHealth,
+  ticketStateText,
 } from '@holdfast/health';
 import { isFenceAgent, resourceIdOf } from '@holdfast/model';
+import { replicasOf, reportedId } from '@holdfast/protocol';
 import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
 import { viewFencing } from './view-fencing.ts';
 import { awaitsConfirmation, viewFailures, viewIncidents, viewProblems } from './view-problems.ts';

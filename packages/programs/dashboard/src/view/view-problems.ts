@@ -2,7 +2,6 @@ import {
   type FenceReport,
   type NodeReport,
   type Remedy,
-  reportedId,
   type StatusReport,
   warningsOf,
 } from '@holdfast/client';
@@ -16,6 +15,7 @@ import {
   sentenceOf,
 } from '@holdfast/health';
 import { isFenceAgent, resourceIdOf } from '@holdfast/model';
+import { reportedId } from '@holdfast/protocol';
 import { actionForArguments } from '../actions/operator-action.ts';
 import type { IncidentView, ProblemView, ResourceView } from './cluster-view.ts';
 

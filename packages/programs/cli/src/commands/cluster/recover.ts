@@ -1,5 +1,6 @@
 import { userInfo } from 'node:os';
-import { type ControlClient, type DaemonReport, listed } from '@holdfast/client';
+import type { ControlClient, DaemonReport } from '@holdfast/client';
+import { listed } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { acceptsConnections } from '../../cluster/port-probe.ts';

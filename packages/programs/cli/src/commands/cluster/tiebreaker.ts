@@ -1,12 +1,12 @@
 import { fetchConfiguration, waitForStatus } from '@holdfast/admin';
 import {
   type ControlClient,
-  listed,
   type StatusReport,
   type StoreTrialRequest,
   type StoreTrialsReport,
   warningsOf,
 } from '@holdfast/client';
+import { listed } from '@holdfast/health';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';

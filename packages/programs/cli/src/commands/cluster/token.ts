@@ -1,5 +1,6 @@
 import { restrictStandardOutput } from '@holdfast/admin';
-import { TOKEN_LIMITS, type TokenAnswer } from '@holdfast/client';
+import type { TokenAnswer } from '@holdfast/client';
+import { TOKEN_LIMITS } from '@holdfast/protocol';
 import { Flags } from '@oclif/core';
 import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';

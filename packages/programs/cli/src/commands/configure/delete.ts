@@ -6,7 +6,6 @@ export class ConfigureDelete extends EditCommand {
   static override summary =
     'Delete configuration objects, and any constraints and tags that this leaves empty.';
   static override examples = ['<%= config.bin %> configure delete web-prefers-n2'];
-  static override hiddenAliases = ['configure:remove', 'configure:rm'];
   static override strict = false;
   static override usage = 'configure delete ID...';
 

@@ -2,7 +2,7 @@ import { restrictStandardOutput } from '@holdfast/admin';
 import type { ControlClient, PageTokenReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { durationFlag, durationFlagOr, withHiddenName } from '../../command/duration-flag.ts';
+import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 const DAY_MS = 86_400_000;
@@ -38,10 +38,6 @@ export class DashboardToken extends HoldfastCommand {
       ...LIFETIME,
       unit: 'min',
     }),
-    // COMPATIBILITY: not an alias, because a number without a unit means days here.
-    days: withHiddenName(durationFlag('Lifetime of the token in days', { ...LIFETIME, unit: 'd' }), {
-      hidden: true,
-    }),
   };
 
   protected override readonly keepsJsonList = true;
@@ -68,7 +64,7 @@ export class DashboardToken extends HoldfastCommand {
     const made = await client.addPageToken({
       name: subject,
       roles: flags.role ?? [],
-      validMs: flags.days ?? flags['valid-for'],
+      validMs: flags['valid-for'],
     });
     restrictStandardOutput();
     this.printLines(made.token);

@@ -6,15 +6,10 @@ import {
   reportsOf,
   withoutNode,
 } from '@holdfast/admin';
-import {
-  type ControlClient,
-  DRILL_KINDS,
-  type DrillAnswer,
-  type DrillReport,
-  type ResourceReport,
-} from '@holdfast/client';
+import type { ControlClient, DrillAnswer, DrillReport, ResourceReport } from '@holdfast/client';
 import { banNode, ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, changeToJson, diffConfigurations, EXIT, HoldfastError } from '@holdfast/model';
+import { DRILL_KINDS } from '@holdfast/protocol';
 import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Args, Flags } from '@oclif/core';
 import { acceptFlag } from '../../command/accept-flag.ts';

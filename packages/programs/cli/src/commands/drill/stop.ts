@@ -5,7 +5,6 @@ export class DrillStop extends HoldfastCommand {
   static override summary =
     'Stop a running drill and restore the previous state, or delete a scheduled drill.';
   static override examples = ['<%= config.bin %> drill stop NAME'];
-  static override hiddenAliases = ['drill:delete'];
   static override args = {
     name: Args.string({
       description: 'Drill name from "drill list"',

@@ -7,7 +7,6 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class NodeList extends HoldfastCommand {
   static override summary = 'List the nodes with their states and addresses.';
   static override examples = ['<%= config.bin %> node list'];
-  static override hiddenAliases = ['node:status', 'node:show'];
   static override args = { node: Args.string({ description: 'Show only the named node' }) };
 
   protected override readonly keepsJsonList = true;

@@ -1,6 +1,6 @@
 import { type EditResult, previewChange } from '@holdfast/admin';
-import { isDrained } from '@holdfast/client';
 import { type ConfigurationDraft, findInBlocks, setNodeSwitch } from '@holdfast/formats';
+import { isDrained } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';

@@ -6,7 +6,6 @@ import { EditCommand } from '../../command/edit-command.ts';
 export class ResourceClear extends EditCommand {
   static override summary = 'Remove the constraints created by "resource move" and "resource ban".';
   static override examples = ['<%= config.bin %> resource clear web'];
-  static override hiddenAliases = ['resource:unmove', 'resource:unban', 'resource:unmigrate'];
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),
     node: Args.string({ description: 'Remove only the constraints for the named node' }),

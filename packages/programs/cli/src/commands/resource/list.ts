@@ -10,7 +10,6 @@ export class ResourceList extends HoldfastCommand {
     '<%= config.bin %> resource list',
     '<%= config.bin %> resource list --only fencing',
   ];
-  static override hiddenAliases = ['resource:status', 'resource:show'];
   static override flags = {
     only: Flags.string({
       description: 'Show only one kind: fencing (fence devices) or services (all other resources)',

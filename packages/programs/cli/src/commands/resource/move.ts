@@ -41,7 +41,6 @@ export class ResourceMove extends ResourceCommand {
     '<%= config.bin %> resource move web n2',
     '<%= config.bin %> resource move web n2 --for 2h',
   ];
-  static override hiddenAliases = ['resource:migrate'];
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),
     node: Args.string({ description: 'Target node (default: any node other than the current one)' }),

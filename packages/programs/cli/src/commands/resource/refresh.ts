@@ -4,6 +4,5 @@ export class ResourceRefresh extends ResourceCleanup {
   static override summary =
     'Clear failures and probe resources again, for example after one was started by hand.';
   static override examples = ['<%= config.bin %> resource refresh web'];
-  static override hiddenAliases = ['resource:reprobe'];
   protected override readonly refresh = true;
 }

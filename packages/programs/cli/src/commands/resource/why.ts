@@ -5,9 +5,10 @@ import {
   previewChange,
   reportsOf,
 } from '@holdfast/admin';
-import { type ControlClient, type StatusReport, withBundlesSplit } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { formatExplanation, type ResourceExplanation } from '@holdfast/policy-engine';
+import { withBundlesSplit } from '@holdfast/protocol';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findInBlocks } from '@holdfast/formats';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { ClusterWitness } from '../../src/commands/cluster/witness.ts';
+import { ClusterTiebreaker } from '../../src/commands/cluster/tiebreaker.ts';
 import { Configure } from '../../src/commands/configure/index.ts';
 import { parseAccessKey } from '../../src/witness/read-access-key.ts';
 import { FakeControlServer } from '../fake-control-server.ts';
@@ -27,7 +27,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-const type = (...words: string[]) => runAt(server.socket, ClusterWitness, words);
+const type = (...words: string[]) => runAt(server.socket, ClusterTiebreaker, words);
 const option = (name: string) => findInBlocks(server.state.configuration.options, name);
 const options = () => ['', '-key-id', '-secret'].map((end) => option(`witness-object${end}`));
 
