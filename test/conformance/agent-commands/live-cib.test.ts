@@ -106,21 +106,19 @@ describe.each<[string, () => unknown]>([
       expect(await output('corosync-cmapctl nodelist')).toMatch(
         new RegExp(`= n1\n.*nodeid \\(u32\\) = ${id}\n`),
       );
-      for (const selector of [id, 'n1'])
-        expect(await output(`cibadmin -Q --xpath //node_state[@id='${selector}']//nvpair`)).toContain(
-          'drbd-r0',
-        );
+      expect(await output(`cibadmin -Q --xpath //node_state[@id='${id}']//nvpair`)).toContain('drbd-r0');
     }
     expect(await output('crm_attribute -l reboot -n drbd-r0 -G -q')).toBe('1\n');
     expect(await output('crm_attribute -l forever -n rack -G -q')).toBe('1\n');
   });
 
-  test('are not changed by writing the CIB back, and can be edited by name', async () => {
+  test('are not changed by writing the CIB back, and can be edited by number', async () => {
     const nodes = () => viewOf(world, 'n1').configuration().configuration.nodes;
     const before = nodes();
     expect(await on('n1', 'cibadmin -R -X', await output('cibadmin -Q'))).toMatchObject({ code: 0 });
     expect(nodes()).toEqual(before);
-    expect(await on('n1', 'cibadmin -M -X', '<node id="n2" description="edited"/>')).toMatchObject({
+    const id = /<node id="(\d+)" uname="n2"/.exec(await output('cibadmin -Q'))?.[1];
+    expect(await on('n1', 'cibadmin -M -X', `<node id="${id}" description="edited"/>`)).toMatchObject({
       code: 0,
     });
     expect(nodes().find(({ name }) => name === 'n2')).toMatchObject({

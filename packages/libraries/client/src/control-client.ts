@@ -322,7 +322,7 @@ export class ControlClient {
 
   /**
    * Returns the policy engine inputs for the current state and a hypothetical change of at most 4 MiB.
-   * @throws HoldfastError REQUEST_INVALID, also if the leader's version is too old
+   * @throws HoldfastError REQUEST_INVALID
    */
   preview(change?: unknown, options?: CallOptions): Promise<PreviewAnswer> {
     const body = change === undefined ? {} : { change: change as ConfigurationChange };

@@ -17,7 +17,6 @@ import { cibDocument, elementOf, findElement, getsOwnCopy, localCibDocument } fr
 import { editCib, parseXmlInput } from './cib-edit.ts';
 import { drbdHandlerDocument } from './drbd-handler-document.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
-import { withShownNodeIds } from './shown-cib.ts';
 
 export const RULES: readonly OptionRule[] = [
   { names: ['query', 'Q'], value: 'none' },
@@ -83,8 +82,6 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
   }
   if (given.has('show-access'))
     throw new CommandFailure(EXIT.usage, '--show-access is not supported: use "pcs acl" to list permissions');
-  const path = given.get('xpath');
-  if (path !== undefined) given.set('xpath', withShownNodeIds(cluster, path, 'xpath'));
   switch (command) {
     case 'empty':
       return succeed(emptyCib(given.get('empty')));
@@ -98,8 +95,7 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
     case 'query':
       return succeed(await query(call, cluster, given));
     default: {
-      const input = xmlInput(call, given);
-      const text = input && withShownNodeIds(cluster, input);
+      const text = xmlInput(call, given);
       return editCib(cluster, { command, given, text, isFromAgent: isFromAgent(call) });
     }
   }

@@ -13,7 +13,6 @@ import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read
 import { cibDocument, findElement } from './cib-document.ts';
 import { editCib } from './cib-edit.ts';
 import { emptyCib } from './cibadmin.ts';
-import { withShownNodeIds } from './shown-cib.ts';
 
 export const RULES: readonly OptionRule[] = [
   { names: ['which', 'w'], value: 'none' },
@@ -68,7 +67,7 @@ export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<To
       shadows.remove(name);
       return succeed(UNSET);
     case 'commit': {
-      const text = withShownNodeIds(cluster, configurationIn(readShadow(shadows, name)));
+      const text = configurationIn(readShadow(shadows, name));
       return { ...(await editCib(cluster, { command: 'replace', given: new Map(), text })), stdout: UNSET };
     }
     case 'switch':

@@ -38,10 +38,8 @@ export function shownInformation(cluster: Cluster, information: ClusterInformati
   const entries = configuration.nodes.filter(({ name }) => known.has(name));
   const leader = information.header['dc-uuid'];
   const leaderName = information.status.nodes.find(({ id }) => id === leader)?.name ?? leader;
-  // COMPATIBILITY: a leader of version 0.11.0 sends an attribute that no schema allows.
-  const { 'have-watchdog': _, ...reported } = information.header;
   const header = {
-    ...reported,
+    ...information.header,
     ...(leaderName === undefined ? {} : { 'dc-uuid': nodeNumber(cluster, leaderName) }),
     // The version must be that of the configuration shown, or a patch could be based on older content than it claims.
     ...cibHeader(cluster.configuration().counter),
@@ -67,21 +65,6 @@ export function storedConfiguration(cluster: Cluster, edited: Configuration): Co
     return isBare(node) ? [] : { ...node, id: node.name };
   });
   return withMarksOf(configuration, { ...edited, nodes });
-}
-
-const ID_IN_XPATH = /(\b(?:node|node_state|transient_attributes|lrm)\[@id=)(["'])(.*?)\2/g;
-const ID_IN_XML = /(<node\s(?:[^>]*\s)?id=|\spath="\/cib\/configuration\/nodes\/node\[@id=)(["'])(.*?)\2/g;
-
-/** COMPATIBILITY: up to 0.10.0 the CIB showed a node's name or stored id, by which scripts may still select it. */
-export function withShownNodeIds(cluster: Cluster, text: string, syntax: 'xml' | 'xpath' = 'xml'): string {
-  if (cluster.fileHeader?.()) return text;
-  const { nodes } = shownConfiguration(cluster);
-  const selector = syntax === 'xml' ? ID_IN_XML : ID_IN_XPATH;
-  return text.replace(selector, (whole, start: string, quote: string, id: string) => {
-    if (nodes.some((each) => each.id === id)) return whole;
-    const name = cluster.configuration().configuration.nodes.find((each) => each.id === id)?.name ?? id;
-    return `${start}${quote}${nodes.find((each) => each.name === name)?.id ?? id}${quote}`;
-  });
 }
 
 function bareNode(name: string): ConfiguredNode {

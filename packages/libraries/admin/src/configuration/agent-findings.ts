@@ -12,8 +12,7 @@ export interface AgentFindings {
 
 /**
  * Checks a configuration against the metadata of its agents, on whichever node they are installed. Omits findings that
- * `before` already had, and queries only the agents of changed resources. An older daemon can report only which agents
- * are missing on its own node.
+ * `before` already had, and queries only the agents of changed resources.
  * @throws HoldfastError NOT_CONNECTED, TIMEOUT
  */
 export async function agentFindings(
@@ -50,8 +49,8 @@ async function fetchAgentsReport(
   try {
     return await client.describeAgents(names);
   } catch (error) {
-    // An older daemon does not support this request, so the check is skipped.
-    if (error instanceof HoldfastError && error.code === 'REQUEST_INVALID') return undefined;
+    // A CIB file has no agents.
+    if (error instanceof HoldfastError && error.code === 'NEEDS_CLUSTER') return undefined;
     if (error instanceof HoldfastError && error.code === 'TIMEOUT') return 'late';
     throw error;
   }
@@ -85,8 +84,7 @@ function missingAgents(report: AgentsReport, configuration: Configuration, befor
     .filter((name) => !old.has(name) && !described.has(name))
     .map((name): Missing => {
       const about = `${users.get(name)}: agent ${name} is not installed`;
-      if (descriptions === undefined || !/^(ocf|stonith):/.test(name))
-        return { level: 'warning', problem: `${about} on ${node}` };
+      if (!/^(ocf|stonith):/.test(name)) return { level: 'warning', problem: `${about} on ${node}` };
       const cause = unreadable.find(({ agent }) => agent === name)?.problem;
       const suggestion = suggestAgent(name, installed);
       const hint = cause ? `: ${cause}` : suggestion === undefined ? '' : `, did you mean ${suggestion}?`;

@@ -11,8 +11,8 @@ export interface Preview {
 
 /**
  * Fetches from the leader the policy engine's input after a change (a ConfigurationChange as JSON), or the current
- * input if no change is given. Returns undefined if the leader is too old, the change is too large for one request, or
- * the user may not see previews.
+ * input if no change is given. Returns undefined if the change is too large for one request, or the user may not see
+ * previews.
  * @throws HoldfastError if the cluster rejects the change itself
  */
 export async function previewChange(
@@ -25,7 +25,7 @@ export async function previewChange(
     response = await client.preview(change, options);
   } catch (error) {
     // A preview exposes the whole cluster, so ACCESS_DENIED does not mean that the change itself is forbidden.
-    const unavailableCodes = ['REQUEST_INVALID', 'REQUEST_TOO_LARGE', 'FRAME_TOO_LARGE', 'ACCESS_DENIED'];
+    const unavailableCodes = ['REQUEST_TOO_LARGE', 'FRAME_TOO_LARGE', 'ACCESS_DENIED'];
     if (error instanceof HoldfastError && unavailableCodes.includes(error.code)) return undefined;
     throw error;
   }

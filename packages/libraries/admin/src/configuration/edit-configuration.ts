@@ -215,7 +215,7 @@ async function checkAndSend(
   const harm = options.allowDeletion ? undefined : await harmOf(client, before, change);
   const isAsked = harm !== undefined && confirmDeletion !== undefined && !dryRun;
   if (harm !== undefined && !isAsked) {
-    // The leader refuses such a change too, unless it runs a version without the option.
+    // A leader refuses such a change too, but only after the questions and image pulls. A CIB file has no leader.
     if (!dryRun && isDeletionProtected(before))
       throw new HoldfastError('CONFIG_PROTECTED', { problem: harm });
     warnings.push(`the change deletes ${harm}`);

@@ -5,7 +5,6 @@ import {
   HoldfastError,
   namedAgents,
   UNIT_RISK_KINDS,
-  type UnitRisk,
 } from '@holdfast/model';
 
 const UNIT_AGENT = /^(?:systemd|service):/;
@@ -15,19 +14,12 @@ export function describeUnitRisks({
   machines,
 }: MachinesReport): { readonly text: string; readonly action: string }[] {
   const found = machines
-    .flatMap((machine) => risksOf(machine).map((risk) => ({ node: machine.node, risk })))
+    .flatMap(({ node, unitRisks = [] }) => unitRisks.map((risk) => ({ node, risk })))
     // The daemon may be of another version.
     .filter(({ risk }) => UNIT_RISK_KINDS.includes(risk.kind));
   const groups = Map.groupBy(found, ({ risk }) => describeUnitRisk(risk, []).text);
   return [...groups.values()].map((places) =>
     describeUnitRisk(places[0]!.risk, [...new Set(places.map(({ node }) => node))]),
-  );
-}
-
-/** COMPATIBILITY with 0.11.0, which reports only `enabled`. */
-function risksOf({ unitRisks, enabled = [] }: MachinesReport['machines'][number]): readonly UnitRisk[] {
-  return (
-    unitRisks ?? enabled.map((agent) => ({ agent, kind: 'enabled', unit: agent.replace(UNIT_AGENT, '') }))
   );
 }
 

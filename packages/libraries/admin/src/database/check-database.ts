@@ -66,7 +66,7 @@ export function checkDatabase(
 ): DatabaseCheck {
   const reports = nodes.map((node): CopyReport => {
     const answer = machines.find((each) => each.node === node);
-    const trouble = answer ? 'its version cannot inspect the data' : 'the node did not respond';
+    const trouble = answer ? 'the node did not report its data' : 'the node did not respond';
     const { verified, ...inspected }: CopyReport = replicaReportFromText(node, answer?.data ?? '') ?? {
       node,
       role: 'stopped',

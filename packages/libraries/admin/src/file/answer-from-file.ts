@@ -13,6 +13,7 @@ import { CibFile } from './cib-file.ts';
 
 /** Descriptions, for error messages, of requests that need a running cluster. */
 const CLUSTER_ONLY_REQUESTS: Readonly<Record<string, string>> = {
+  agents: 'reading agent metadata',
   watch: 'watching the status',
   cleanup: 'a cleanup',
   fence: 'fencing',
@@ -47,9 +48,6 @@ export async function answerFromFile(path: string, route: string, body: unknown)
       return changeTicketIn(file, body as TicketBody);
     case 'POST confirm-fenced':
       return clearNodeState(file, (body as { readonly node: string }).node);
-    case 'POST agents':
-      // A file has no agents. Respond like an older daemon that does not support the request.
-      throw new HoldfastError('REQUEST_INVALID', { problem: 'agent metadata is not available from a file' });
     default:
       throw new HoldfastError('NEEDS_CLUSTER', { problem: CLUSTER_ONLY_REQUESTS[name] ?? `"${name}"`, path });
   }

@@ -100,7 +100,7 @@ async function readLive(client: ControlClient): Promise<ClusterInformation> {
   return { ...information, header };
 }
 
-/** Reads the input of the last transition, which is all that an older leader provides. */
+/** Reads the input of the last transition, for a change or a user that gets no preview. */
 async function readLastTransition(client: ControlClient): Promise<ClusterInformation> {
   const answer = (await client.transition()) as { readonly input?: ClusterInformation } | null;
   if (!answer?.input) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'transition', id: 'input' });

@@ -68,7 +68,6 @@ export function waitForTicketRelease(
 function whyNotReleased(status: StatusReport | undefined, ticket: string): string {
   if (status === undefined || !status.quorate || isUnheard(status))
     return 'no current status is available from a leader';
-  if (status.tickets === undefined) return 'the leader runs an older version that does not report tickets';
   const users = ticketUsers(status, ticket);
   if (users.length > 0) return users.map((id) => describeUser(status, id)).join('; ');
   const pending = status.nodes.filter(({ state }) => state === 'pending').map(({ name }) => name);

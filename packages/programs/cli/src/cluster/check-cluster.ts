@@ -79,8 +79,8 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
       (name): Finding => ({
         level: 'advice',
         subject,
-        text: `${name} did not report its host details: it runs version 0.1.0, is overloaded, or has a stalled link`,
-        action: 'upgrade the nodes, one at a time',
+        text: `${name} did not report its host details: it is overloaded, or has a stalled link`,
+        action: `check the load and the links of ${name}, and repeat this check`,
       }),
     );
   if (!quorate) {

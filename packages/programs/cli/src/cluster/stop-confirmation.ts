@@ -1,12 +1,9 @@
 import type { ControlClient } from '@holdfast/client';
 import { listed } from '@holdfast/health';
-import { compareVersions, HoldfastError } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
 import type { ShutdownOutcome } from './wait-for-shutdown.ts';
 
-/** The first version whose daemon reports the result of a shutdown before it exits. */
-const REPORTING_VERSION = '0.11.0';
-
-type Watcher = Pick<ControlClient, 'daemon' | 'watch'>;
+type Watcher = Pick<ControlClient, 'watch'>;
 
 /**
  * Starts to listen for the result of a cluster shutdown. The exit of the daemon proves nothing, because it may also
@@ -18,7 +15,6 @@ export async function expectStopConfirmation(
   signal: AbortSignal,
 ): Promise<(outcome: ShutdownOutcome) => Promise<void>> {
   const listener = await listenFor(client, 'cluster-stopped', signal);
-  if (!listener) return async ({ lost }) => requireNone(lost);
   return async ({ activeOn, lost }) => {
     const fields = await listener.fields;
     if (fields) return requireNone(fields.unconfirmed as readonly string[]);
@@ -38,7 +34,7 @@ export async function expectLeaveConfirmation(
 ): Promise<() => Promise<void>> {
   const listener = await listenFor(client, 'node-stopped', signal);
   return async () => {
-    if (listener && !(await listener.fields))
+    if (!(await listener.fields))
       throw new HoldfastError('STOP_UNCONFIRMED', {
         nodes: node,
         problem: 'the daemon exited without confirming that it has left the cluster',
@@ -46,9 +42,8 @@ export async function expectLeaveConfirmation(
   };
 }
 
-/** Returns undefined if the daemon is too old to send the event. `fields` is undefined if it exits without one. */
+/** Resolves once the stream is open. `fields` is undefined if the daemon exits without the event. */
 async function listenFor(client: Watcher, event: string, signal: AbortSignal) {
-  if (compareVersions((await client.daemon()).version, REPORTING_VERSION) < 0) return undefined;
   const stream = client.watch({ signal });
   // The first item shows that the stream is open.
   await stream.next();

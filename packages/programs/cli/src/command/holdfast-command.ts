@@ -79,7 +79,7 @@ export abstract class HoldfastCommand extends Command {
   /** How long `--wait` without a value waits, if the usual time is too short. Milliseconds. */
   protected readonly bareWaitMs: number | undefined;
 
-  /** COMPATIBILITY: whether version 0.11.0 printed a JSON list without a leader too, which must then stay a list. */
+  /** Whether the JSON output stays a list without a leader, as docs/reference/without-quorum.md promises. */
   protected readonly keepsJsonList: boolean = false;
 
   #staleness: Staleness | undefined;

@@ -22,15 +22,11 @@ interface Snapshot extends StateAnswer {
 }
 
 /**
- * Returns the state for display. A CIB file and a daemon of version 0.9.0 have no route for it, but offer a preview.
+ * Returns the state for display. A CIB file has no route for it, but offers a preview.
  * @throws HoldfastError
  */
 export async function fetchState(client: ControlClient, isFile: boolean): Promise<StateAnswer> {
-  try {
-    if (!isFile) return await client.state();
-  } catch (error) {
-    if (!(error instanceof HoldfastError && error.code === 'REQUEST_INVALID')) throw error;
-  }
+  if (!isFile) return client.state();
   return { information: (await client.preview()).now, isCurrent: true };
 }
 

@@ -69,22 +69,14 @@ export async function runPacemakerCommand(
     if (path) return await runWithOutputOptions(call, async (plain) => spawnProgram(path, plain.args));
     // Shadow CIBs are created from and committed to the live cluster, whichever shadow is selected.
     if (program === 'crm_shadow') delete process.env.CIB_shadow;
-    let cluster: ClientCluster | undefined;
-    try {
-      const client = needsCluster && createClient(to, { origin });
-      if (client)
-        cluster = await ClientCluster.connect(
+    const client = needsCluster && createClient(to, { origin });
+    const cluster = client
+      ? await ClientCluster.connect(
           client,
           cibFileOf(to) !== undefined,
           reader ?? terminalReader(program, client),
-        );
-    } catch (error) {
-      // COMPATIBILITY: without a leader, a daemon of version 0.9.0 serves its configuration only to its own commands.
-      const isLeaderless = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
-      const fallback = isLeaderless && process.getuid?.() === 0 && (await daemonProgram(program, to));
-      if (fallback) return spawnProgram(fallback, args);
-      throw error;
-    }
+        )
+      : undefined;
     const result = await input.supply(() => runProgram(call, cluster));
     const isQuiet = REPORTS_QUORUM.test(program) || (program === 'cibadmin' && given.has('local'));
     const warning =
@@ -122,7 +114,7 @@ const BY_DAEMON = 'HOLDFAST_BY_DAEMON';
 async function daemonProgram(program: string, to: Destination): Promise<string | undefined> {
   // With `--host`, a script at the reported path would belong to another daemon.
   if (cibFileOf(to) !== undefined || process.env[BY_DAEMON] || remoteNode()) return undefined;
-  // Daemons of 0.1.0 do not report this directory. PATH is no fallback, as it may lead to Pacemaker's program.
+  // PATH is no alternative, as it may lead to Pacemaker's program.
   const { commands } = await createClient(to).daemon();
   // Only the daemon's user can list the directory. For other users the script would only start this program again.
   return commands !== undefined && listing(commands).includes(program) ? join(commands, program) : undefined;

@@ -118,7 +118,11 @@ describe('cluster check', () => {
   });
 
   test('names the nodes on which a unit is enabled', () => {
-    const findings = found(['a', 'b'].map((name) => machine(name, { enabled: ['systemd:nginx'] })));
+    const findings = found(
+      ['a', 'b'].map((name) =>
+        machine(name, { unitRisks: [{ agent: 'systemd:nginx', kind: 'enabled', unit: 'nginx' }] }),
+      ),
+    );
     expect(findings.map(({ action }) => action)).toContainEqual(
       expect.stringMatching(/^on a.* b, run: systemctl disable nginx$/),
     );

@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { ControlClient, PageAuthority } from '@holdfast/client';
-import { hasKeyIdentifier } from '@holdfast/model';
 import { replaceFile } from '@holdfast/store/files';
 import { makeCertificate, type ServerCertificate } from '@holdfast/transport/certificate';
 import { confinableHosts, mayServe } from './certificate-scope.ts';
@@ -48,24 +47,14 @@ export async function nodeCertificate(
   const authority = await client.pageAuthority(proposed, { timeoutMs: AUTHORITY_MS }).catch((error) => error);
   const hasAuthority = 'key' in authority;
   const isReplaced = hasAuthority && authority.certificate !== known;
-  if (saved && !isReplaced && !(hasAuthority && isOutdated(saved, authority))) return saved;
+  if (saved && !isReplaced) return saved;
   if (!hasAuthority && present) return present;
   const made = newCertificate(name, hasAuthority ? authority : undefined);
-  // Save the certificate unless a CA may sign a later one, as when there is no leader. An older daemon has no CA.
-  if (hasAuthority || authority.code === 'REQUEST_INVALID')
-    await replaceFile(path, made.key + made.cert, { mode: 0o600 });
-  if (hasAuthority) writeFileSync(authorityPath, authority.certificate);
+  // Without the CA, as when there is no leader, nothing is saved, so that the CA signs a later certificate.
+  if (!hasAuthority) return made;
+  await replaceFile(path, made.key + made.cert, { mode: 0o600 });
+  writeFileSync(authorityPath, authority.certificate);
   return made;
-}
-
-/**
- * Returns true for a certificate that version 0.9.0 issued from a newer CA, during an upgrade. It lacks key
- * identifiers, and may be for a host that the CA does not cover.
- */
-function isOutdated({ cert }: ServerCertificate, { certificate }: PageAuthority): boolean {
-  const own = new X509Certificate(cert);
-  const issuer = new X509Certificate(certificate);
-  return hasKeyIdentifier(issuer.raw) && !hasKeyIdentifier(own.raw) && own.verify(issuer.publicKey);
 }
 
 function newCertificate(name: string, authority?: PageAuthority): ServerCertificate {

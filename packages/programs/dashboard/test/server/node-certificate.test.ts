@@ -166,24 +166,13 @@ it('a CA of version 0.9.0 still signs for the networks and domains of its hosts'
   expect(other.verify(other.publicKey)).toBe(true);
 });
 
-it('a certificate that version 0.9.0 issued from a newer CA is reissued', async () => {
-  const { certificateOf, authority } = cluster();
-  await certificateOf('10.0.0.1');
-  const { certificate } = authority();
-  const { cert, key } = olderCertificate('Holdfast dashboard', ['subjectAltName=IP:10.0.0.1'], authority());
-  writeFileSync(fileOf('10.0.0.1'), key + cert + certificate);
-  expect(verifiesStrictly(certificate, cert)).toBe(false);
-  expect(verifiesStrictly(certificate, (await certificateOf('10.0.0.1')).cert)).toBe(true);
-});
-
-it('the certificate is self-signed, temporarily without a leader and until it expires with older nodes', async () => {
+it('the certificate is temporary without a leader, and a saved one from before the CA is kept', async () => {
   const leaderless = cluster(new HoldfastError('NO_LEADER'));
   const first = await leaderless.certificateOf('10.0.0.1');
   expect((await leaderless.certificateOf('10.0.0.1')).cert).not.toBe(first.cert);
-  const older = cluster(new HoldfastError('REQUEST_INVALID', { problem: 'there is no such thing' }));
-  const kept = await older.certificateOf('10.0.0.1');
+  writeFileSync(fileOf('10.0.0.1'), first.key + first.cert);
   // The self-signed certificate is kept, because a user may have made a browser trust it.
-  expect(await cluster().certificateOf('10.0.0.1')).toEqual(kept);
+  expect(await cluster().certificateOf('10.0.0.1')).toEqual(first);
 });
 
 it('the certificate is reissued when the CA is replaced, also for hosts that the old CA did not cover', async () => {

@@ -42,7 +42,7 @@ export class ClusterTiming extends HoldfastCommand {
     const before = await (isChange ? client : this.reader(flags)).status();
     if (!before.timing)
       throw new HoldfastError('CONFIG_UNSUPPORTED', {
-        problem: 'some nodes run an older version; upgrade them first',
+        problem: 'a CIB file has no timing',
       });
     if (isChange) await this.#change(client, change);
     const { toleranceMs, detectionMs } = { ...before.timing, ...change };

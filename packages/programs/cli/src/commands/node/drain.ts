@@ -84,8 +84,6 @@ export class NodeDrain extends HoldfastCommand {
 function whyNotCleared({ state, node, reason }: DrainAnswer): string {
   if (state === 'refused') return reason ?? '';
   if (state === 'rebooting') return `it waits for a reboot; to call that off, run this command on ${node}`;
-  if (state === 'moving')
-    return `the leader is too old to cancel it; interrupt holdfast node drain on ${node}`;
   return 'its command has started, so wait for its end';
 }
 
