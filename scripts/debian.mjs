@@ -56,7 +56,7 @@ export function packDebian(tree, version, arch) {
   });
   const files = filesBelow(tree);
   mkdirSync(control);
-  for (const script of ['preinst', 'postinst', 'prerm', 'postrm']) {
+  for (const script of ['postinst', 'prerm', 'postrm']) {
     cpSync(join(FILES, script), join(control, script));
     chmodSync(join(control, script), 0o755);
   }

@@ -27,7 +27,7 @@ import { hasRpmTools, packRpm } from './rpm.mjs';
 import { NODE_PACKAGE, ROOT, runOrExit, say, verifyNode } from './setup.mjs';
 import { writeLinker } from './tool-links.mjs';
 import { treeEntries } from './tree-entries.mjs';
-import { linkUnversioned, moveToOwnDirectory } from './versions.mjs';
+import { moveToOwnDirectory } from './versions.mjs';
 
 /** @import { Dependency } from './dependencies.mjs' */
 
@@ -96,7 +96,7 @@ export function packageAll(arch = process.arch) {
   const made = [];
   const tree = mkdtempSync(join(tmpdir(), 'holdfast-package-'));
   try {
-    const own = layOut(tree, { packages, bill, version, platform });
+    layOut(tree, { packages, bill, version, platform });
     mkdirSync(dirname(archive), { recursive: true });
     writeFileSync(billPath, bill);
     say('packing');
@@ -109,7 +109,6 @@ export function packageAll(arch = process.arch) {
     for (const [name, to] of Object.entries(CONFIGURATION_FILES))
       cpSync(join(ROOT, 'scripts/packaging', name), join(tree, to));
     writeLinker(tree);
-    linkUnversioned(join(tree, HOME), own);
     if (hasDebianTools()) made.push(['Debian and Ubuntu: apt', packDebian(tree, version, arch)]);
     if (hasRpmTools()) made.push(['RPM-based systems: dnf', packRpm(tree, version, arch)]);
   } finally {
@@ -165,7 +164,7 @@ function layOut(tree, { packages, bill, version, platform }) {
   mkdirSync(dirname(node), { recursive: true });
   cpSync(nodeOf(platform), node);
   chmodSync(node, 0o755);
-  const own = moveToOwnDirectory(join(tree, HOME), version);
+  moveToOwnDirectory(join(tree, HOME), version);
   for (const unit of ['holdfastd.service', 'holdfast-sbd.service'])
     place(`packages/programs/daemon/systemd/${unit}`, `usr/lib/systemd/system/${unit}`);
   writeDocuments(join(tree, 'usr/share/doc/holdfast'));
@@ -182,7 +181,6 @@ function layOut(tree, { packages, bill, version, platform }) {
   writeFileSync(join(tree, 'usr/share/doc/holdfast/holdfast.cdx.json'), bill);
   // The tree was created with the builder's umask, but must be world-readable once installed.
   spawnSync('chmod', ['-R', 'u=rwX,go=rX', tree]);
-  return own;
 }
 
 /** Libraries bundled into the agents, which have no package.json that lists them. */

@@ -98,8 +98,6 @@ rm ${Object.keys(SHELL_LINKS)
 %files
 %defattr(-,root,root)
 ${[...OWN_DIRECTORIES, ...directories.map((path) => `%dir ${path}`), ...files].join('\n')}
-%pre
-${script('preinst')}
 %post
 set -- configure
 ${script('postinst')}

@@ -1,7 +1,7 @@
 // A running daemon starts its helpers on demand, so their files must outlast an upgrade. Each build therefore has its own
 // directory in /usr/lib/holdfast, and the public paths are links into it. `packaging/keep-versions` removes old ones.
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { treeEntries } from './tree-entries.mjs';
 
@@ -9,8 +9,6 @@ const DAEMON = 'packages/daemon/dist/bundle';
 const CLI = 'packages/cli/dist/bundle';
 /** What a daemon or its agents may load. */
 const PRIVATE = ['packages/daemon', 'packages/cli', 'packages/dashboard', 'resource-agents', 'node_modules'];
-/** Where `packaging/preinst` keeps the files of a version that had no directory of its own. */
-const UNVERSIONED = '0-unversioned.kept';
 
 /**
  * Moves the programs into the directory of this build, and links to them from where they were. Its name begins with a
@@ -41,26 +39,6 @@ export function moveToOwnDirectory(home, version) {
     link(home, join(base, 'fence'), join(base, 'resource-agents/dist/fence'));
   }
   link(home, 'bin/holdfastd', `${DAEMON}/holdfastd`);
-  return own;
-}
-
-/**
- * Points the paths from which version 0.10.0 loads code to the copy of its files. dpkg and rpm would otherwise delete
- * them under the running daemon. The archive must not have these links, because tar leaves the old files in place.
- * @param {string} home
- * @param {string} own the directory of this build
- */
-export function linkUnversioned(home, own) {
-  const lib = 'resource-agents/dist/lib';
-  const paths = [
-    ...['policy-worker', 'access-worker', 'spawner', 'alert'].map((name) => `${DAEMON}/${name}.mjs`),
-    ...['network', 'tasks'].map((name) => `packages/dashboard/dist/bundle/${name}.mjs`),
-    ...readdirSync(join(home, own, lib)).map((name) => `${lib}/${name}`),
-  ];
-  for (const path of paths) link(home, path, join(UNVERSIONED, path));
-  // Programs that are already running search these directories for native modules.
-  for (const parent of ['packages', 'resource-agents'])
-    link(home, `${parent}/node_modules`, `${UNVERSIONED}/node_modules`);
 }
 
 /**

@@ -117,7 +117,7 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
 
   test("vip: an unreadable marker does not make the address the host's own", () => {
     inside('ip address add 192.0.2.9/32 dev lo valid_lft 600 preferred_lft 600');
-    breakFile('vip-test.added');
+    breakFile('vip-test-192.0.2.9.json');
     resource('vip', { ip: '192.0.2.9' })('stop', 0);
     expect(inside('ip address').stdout).not.toContain('192.0.2.9');
   });

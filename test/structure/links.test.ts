@@ -36,7 +36,7 @@ test('every relative link in the documentation leads to a file and a heading tha
 
 test('docs/index.md links to every page of the manual', () => {
   const linked = [...prose('docs/index.md').matchAll(LINK)].map(([, file]) => file);
-  expect(manualPages().filter((name) => !linked.includes(name))).toEqual(['cluster-options.md', 'index.md']);
+  expect(manualPages().filter((name) => !linked.includes(name))).toEqual(['index.md']);
 });
 
 test.each(Object.entries(RUNBOOKS))(

@@ -27,7 +27,7 @@ it('the sidebar leads to every page of the manual, and only to pages of the site
   const { files, broken } = collectPages(ROOT);
   expect(broken).toEqual([]);
   expect(links.filter((link) => !files.has(link))).toEqual([]);
-  expect(manualPages().filter((page) => !links.includes(page))).toEqual(['cluster-options.md', 'index.md']);
+  expect(manualPages().filter((page) => !links.includes(page))).toEqual(['index.md']);
 });
 
 it('the site includes the files that its pages link to, and reports those that are missing', () => {

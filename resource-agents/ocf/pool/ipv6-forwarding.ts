@@ -20,7 +20,7 @@ const PRESERVED = ['forwarding', 'force_forwarding', 'accept_ra'] as const;
  */
 export function setIpv6Forwarding(isEnabled: boolean): void {
   if (!isEnabled && read(DEFAULT, 'forwarding') === '1') {
-    // A plain write, as in release 0.9, has made all interfaces routers. Another one makes them hosts again.
+    // A plain write, as by sysctl, has made all interfaces routers. Another one makes them hosts again.
     writeFileSync(join(CONF, 'all', 'forwarding'), '0');
     return;
   }

@@ -82,8 +82,7 @@ export class IpvsHostSettings {
     );
     if (changed.length === 0) return;
     const daemonsFile = join(this.#folder, DAEMONS_BEFORE);
-    // The file is missing if the pool was started by release 0.9.0 or earlier.
-    const before = existsSync(daemonsFile) ? readFileSync(daemonsFile, 'utf8') : '';
+    const before = readFileSync(daemonsFile, 'utf8');
     const running = await runTool('ipvsadm', ['--list', '--daemon']);
     for (const role of ROLES) {
       if (daemonSettings(running, role) !== undefined && daemonSettings(before, role) === undefined)

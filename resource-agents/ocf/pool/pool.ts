@@ -92,14 +92,8 @@ export const pool = defineAgent({
 
   async reload(context) {
     await checkCommand(context);
-    const controller = controllerProcess(context);
-    const found = controller.find();
+    const found = controllerProcess(context).find();
     if (found === undefined) throw new AgentError('the pool controller process has exited');
-    if (isLegacyController(context)) {
-      await controller.stop({ graceMs: STOP_GRACE_MS });
-      await startController(context);
-      return;
-    }
     await writeSettings(context);
     rmSync(fileOf(context, 'ready'), { force: true });
     process.kill(found.pid, 'SIGHUP');
@@ -127,12 +121,6 @@ async function startController(context: Context): Promise<void> {
   const controller = controllerProcess(context);
   await controller.start({ command: process.execPath, args, env: context.environment, logFile });
   await untilBalanced(context, controller.find()?.pid);
-}
-
-/** Returns true for a controller still running from release 0.3, which does not confirm reloads. */
-function isLegacyController(context: Context): boolean {
-  const settings = JSON.parse(readFileSync(fileOf(context, 'json'), 'utf8')) as Partial<PoolSettings>;
-  return settings.backend === undefined;
 }
 
 function settingsOf(context: Context): PoolSettings {

@@ -150,11 +150,6 @@ export const tracker = defineAgent({
 
   async reload(context) {
     const settings = await settingsOf(context);
-    // A keeper of version 0.11.0 or earlier writes no version, and can only be replaced.
-    if (readIfPresent(settings.readyFile) === '') {
-      await new SupervisedProcess(context).stop({ graceMs: STOP_GRACE_MS });
-      return startTracker(context);
-    }
     // The arguments of a script may contain a password.
     writeRunFile(settings.reloadFile, JSON.stringify(settings), 0o600);
     const isApplied = await context.waitUntil(

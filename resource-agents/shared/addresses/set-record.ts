@@ -54,15 +54,12 @@ export function writeRecord(set: AddressSet, record: SetRecord): void {
 }
 
 export function forgetRecord(set: AddressSet): void {
-  for (const file of [recordFile(set), runFile(set, 'added')])
-    updateMarker(set, () => rmSync(file, { force: true }));
+  updateMarker(set, () => rmSync(recordFile(set), { force: true }));
 }
 
 /** Returns a test for whether the resource has added an address since the last boot. If that is unknown, it has. */
 export function addedTest(set: AddressSet): (address: string, nic?: string) => boolean {
   try {
-    // Versions up to 0.11.0 wrote only this marker.
-    if (unlessAbsent(() => readFileSync(runFile(set, 'added'), 'utf8')) === bootId()) return () => true;
     const added = parseRecord(set)?.addresses.filter(({ isAdded }) => isAdded) ?? [];
     const keys = new Set(added.flatMap(({ ip, nic }) => [keyOf(ip.address), keyOf(ip.address, nic)]));
     return (address, nic) => keys.has(keyOf(address, nic));

@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PoolServer, readServer } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -71,23 +71,6 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     expect(network.ask(3)).toBe('---');
     for (const each of ['a', 'b'] as const) await network.serve(each);
     await agents.expectCode(provider, 'stop', unaware, 0);
-  });
-
-  test('applies new servers to a pool process started by version 0.3 and keeps open connections', async () => {
-    await agents.expectCode(provider, 'start', { ...parameters, servers: 'a=10.9.0.2:8000' }, 0);
-    const open = network.connect();
-    await expect.poll(open.answers).toBe('a');
-    const file = (ending: string) => join(agents.directory, 'run', `pool-test.${ending}`);
-    // Version 0.3 had fewer settings and does not acknowledge new ones.
-    const { backend: _, ...before } = JSON.parse(readFileSync(file('json'), 'utf8'));
-    writeFileSync(file('json'), JSON.stringify(before));
-    process.kill(Number.parseInt(readFileSync(file('pid'), 'utf8'), 10), 'SIGSTOP');
-    await agents.expectCode(provider, 'reload-agent', { ...parameters, servers: 'b=10.9.0.3:8000' }, 0);
-    expect(network.ask(2)).toBe('bb');
-    open.ask();
-    await expect.poll(open.answers).toBe('aa');
-    open.end();
-    await agents.expectCode(provider, 'stop', parameters, 0);
   });
 
   test('counts the open connections of each server', async () => {

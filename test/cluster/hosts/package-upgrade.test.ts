@@ -13,10 +13,8 @@ import {
 } from '../../harness/containers/systemd-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
-import { hasReleased, packageReleased } from '../upgrade/released-version.ts';
+import { hasReleased, LAST_RELEASE, packageReleased } from '../upgrade/released-version.ts';
 
-/** The commit of 0.10.0, the last release whose files have no directory of their own. */
-const RELEASED = 'ae9eb69';
 const { version: VERSION } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 const HOME = '/usr/lib/holdfast';
 /** Each node uses another kind of package: its ending, and the command that installs it. */
@@ -33,7 +31,7 @@ clone dummies dummy`;
 
 const reason =
   installedMachinesSkipReason() ??
-  (hasReleased(RELEASED) ? undefined : `the history does not go back to ${RELEASED}`) ??
+  (hasReleased(LAST_RELEASE) ? undefined : `the history does not go back to ${LAST_RELEASE}`) ??
   (existsSync('/usr/bin/rpmbuild') ? undefined : 'rpmbuild is missing');
 if (reason) console.warn(`package upgrades: skipped, ${reason}`);
 
@@ -66,7 +64,7 @@ describe.skipIf(reason)('installing another version under running daemons', () =
   }
 
   beforeAll(async () => {
-    const old = packageReleased(RELEASED);
+    const old = packageReleased(LAST_RELEASE);
     await cluster.open({ install: false });
     const { archive, debian = '', rpm = '' } = buildPackage();
     const paths = { old, new: [archive, debian, rpm] };
@@ -91,16 +89,15 @@ describe.skipIf(reason)('installing another version under running daemons', () =
       console.error(machine.name, await machine.type('journalctl -u holdfastd -n 20 -o cat').catch(String));
   });
 
-  test('daemons of 0.10.0 keep starting their own helpers, and one that never led takes over', async () => {
+  test('daemons of the last release keep starting their own helpers, and one that never led takes over', async () => {
     const bundle = 'packages/daemon/dist/bundle';
-    const digests = `cd ${HOME}; sha256sum ${bundle}/spawner.mjs ${bundle}/alert.mjs ${bundle}/*-worker.mjs packages/dashboard/dist/bundle/network.mjs`;
+    const own = "$(readlink /proc/$(systemctl show -P MainPID holdfastd)/exe | sed 's,/node_modules/.*,,')";
+    const digests = `cd ${own} && sha256sum ${bundle}/spawner.mjs ${bundle}/alert.mjs ${bundle}/*-worker.mjs packages/dashboard/dist/bundle/network.mjs`;
     const before = { pids: await pids(), digests: await onAll(digests) };
     for (const machine of machines) await install(machine, 'new');
     expect(await onAll(digests)).toEqual(before.digests);
     for (const machine of machines) expect(await nextSpawner(machine)).not.toContain(VERSION);
     expect((await status()).leader).toBe('m1');
-    // A container keeps the boot id of its host.
-    await m1.type('echo earlier > /var/lib/holdfast/agents/.boot-id');
     await cluster.powerOff(m1);
     await until('the fencing', 60_000, () => power.executed.length > 0 && m1.poweredOn);
     await until('its return', 90_000, () =>
@@ -109,7 +106,9 @@ describe.skipIf(reason)('installing another version under running daemons', () =
     expect((await pids()).slice(1)).toEqual(before.pids.slice(1));
     expect((await status(m2)).failures).toEqual([]);
     // The rebooted node runs the new version, without the old one's files. It can still be downgraded.
-    await m1.type(`ls /var/lib/holdfast/agents/service-web.pid && ! ls -d ${HOME}/0-*`);
+    await m1.type(
+      `ls /run/holdfast-node/agents/service-web.pid && ! ls -d ${HOME}/[0-9]*-* | grep -vF /${VERSION}-`,
+    );
   });
 
   test('a daemon of this version keeps its own helpers and agents after a downgrade', async () => {
@@ -124,18 +123,15 @@ describe.skipIf(reason)('installing another version under running daemons', () =
     const starts = await onAll('cat starts');
     await m1.type('holdfast maintenance on');
     for (const version of ['new', 'old', 'new'] as const) {
-      if (!(await m2.type('holdfastd --version')).includes(version === 'new' ? VERSION : '0.10'))
+      if ((await m2.type('holdfastd --version')).includes(VERSION) !== (version === 'new'))
         await install(m2, version);
       await restart(m2);
     }
     for (const machine of [m3, m1]) await restart(machine);
     await m1.type('holdfast status --wait idle && holdfast maintenance off && holdfast status --wait idle');
     expect(await onAll('cat starts')).toEqual(starts);
-    await until('the end of the upgrade', 30_000, () => onAll('ls /var/lib/holdfast/agents/.retired'));
     await m1.type('holdfast resource stop webs --yes && holdfast resource stop dummies --yes');
-    await onAll(
-      "! pgrep -f 'slee[p] 9999' && ! ls /var/lib/holdfast/agents/Dummy* /run/holdfast-node/agents/Dummy* 2>&1 | grep state",
-    );
+    await onAll("! pgrep -f 'slee[p] 9999' && ! ls /run/holdfast-node/agents/Dummy* 2>&1 | grep state");
     expect(power.executed.map(({ machine }) => machine).filter((name) => name !== 'm1')).toEqual([]);
   });
 

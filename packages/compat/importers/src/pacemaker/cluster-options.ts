@@ -84,7 +84,7 @@ type Difference = (value: string | undefined, cluster: ImportedCluster) => strin
 /** Two nodes can be lost at once, without the loss of quorum, only in a cluster of this size or more. */
 const NODES_FOR_TWO_LOSSES = 5;
 
-/** The options that can behave differently than in Pacemaker. docs/cluster-options.md describes each of them. */
+/** The options that can behave differently than in Pacemaker, as docs/reference/cluster-options.md describes. */
 const DIFFERENCES: Partial<Record<OptionName, Difference>> = {
   'cluster-name': (value) =>
     value !== undefined &&
