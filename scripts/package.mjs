@@ -143,7 +143,6 @@ function entriesOf(tree) {
 /**
  * @param {string} tree
  * @param {{ packages: readonly Dependency[], bill: string, version: string, platform: string }} release
- * @returns the name of this build's directory
  */
 function layOut(tree, { packages, bill, version, platform }) {
   /** @type {(path: string) => boolean} */
