@@ -73,6 +73,18 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     await agents.expectCode(provider, 'stop', unaware, 0);
   });
 
+  test('applies new servers and keeps open connections', async () => {
+    await agents.expectCode(provider, 'start', { ...parameters, servers: 'a=10.9.0.2:8000' }, 0);
+    const open = network.connect();
+    await expect.poll(open.answers).toBe('a');
+    await agents.expectCode(provider, 'reload-agent', { ...parameters, servers: 'b=10.9.0.3:8000' }, 0);
+    expect(network.ask(2)).toBe('bb');
+    open.ask();
+    await expect.poll(open.answers).toBe('aa');
+    open.end();
+    await agents.expectCode(provider, 'stop', parameters, 0);
+  });
+
   test('counts the open connections of each server', async () => {
     await agents.expectCode(provider, 'start', parameters, 0);
     const open = network.connect();
