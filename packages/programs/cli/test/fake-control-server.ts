@@ -126,7 +126,8 @@ export class FakeControlServer {
 
   #agents({ agents }: AgentsRequest): AgentsReport {
     const missing = agents.filter((agent) => agent.endsWith('Missing'));
-    if (!agents.includes('ocf:acme:vip')) return { node: 'n1', missing, installed: [VIP.agent] };
+    if (!agents.includes('ocf:acme:vip'))
+      return { node: 'n1', missing, descriptions: [], unheard: ['n2'], installed: [VIP.agent] };
     return { node: 'n1', missing, descriptions: [VIP], unheard: [] };
   }
 

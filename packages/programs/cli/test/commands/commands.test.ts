@@ -81,8 +81,8 @@ test('status --scores shows promotion and placement scores', async () => {
   expect((await run(Status, '--scores')).out).toContain('scores are not available from the cluster');
 });
 
-test('an agent that is not installed causes a warning, not an error', async () => {
-  const missing = 'web: agent ocf:heartbeat:Missing is not installed on n1';
+test('an agent that only a silent node may have causes a warning, not an error', async () => {
+  const missing = 'web: agent ocf:heartbeat:Missing is not installed on n1, and n2 did not respond';
   const statement = words('primitive web ocf:heartbeat:Missing op monitor interval=10s');
   const first = await run(Configure, ...statement);
   expect([first.code, first.err + first.out]).toEqual([0, expect.stringContaining(missing)]);

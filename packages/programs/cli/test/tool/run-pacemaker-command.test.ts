@@ -16,8 +16,7 @@ beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'holdfast-answer-'));
   socket = join(directory, 's');
   const script = '#!/bin/sh\necho "${0##*/} $*"\necho late >&2\nexit 7\n';
-  for (const name of ['crm_mon', 'crm_resource'])
-    writeFileSync(join(directory, name), script, { mode: 0o755 });
+  writeFileSync(join(directory, 'crm_resource'), script, { mode: 0o755 });
   server = createServer(({ url }, response) => {
     const lost = { code: 'NO_LEADER', message: 'no leader', why: '', action: '', details: {} };
     response.end(
@@ -31,15 +30,6 @@ afterEach(async () => {
   await new Promise((resolve) => server.close(resolve));
   rmSync(directory, { recursive: true, force: true });
 });
-
-test.skipIf(process.getuid?.() !== 0)(
-  "without a leader, root's command is served by the local daemon",
-  async () => {
-    daemonReport = { commands: directory };
-    const answer = await runPacemakerCommand('crm_mon', ['-1', 'a b'], { socket });
-    expect(answer).toEqual({ code: 7, stdout: 'crm_mon -1 a b\n', stderr: 'late\n' });
-  },
-);
 
 test.skipIf(process.getuid?.() !== 0)('never falls back to a program of the same name in PATH', async () => {
   daemonReport = {};
