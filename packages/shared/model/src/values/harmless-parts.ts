@@ -49,8 +49,11 @@ const WORD =
   /^(?:(?:\p{Lu}{0,6}[\p{Ll}\p{Lo}]{0,20}){1,2}\p{Lu}{0,5}s?|\p{L}{0,4}\d{1,2}|[\d.]{1,5}|[&#-])(?:[-'’](?:\p{L}\p{Ll}{0,12}|\d{1,2})){0,2}$/u;
 const PUNCTUATION = /^[("']|[)"']?[.,;!?]?$/g;
 const MAX_WORD_LENGTH = 40;
-const MENTIONS_SECRET =
-  /passw|passphrase|kennwort|contrase|secret|token|cred(?:s\b|ential)|login|community|\b(?:passe?|keys?(?!-)|ps?wd?|psk|pin|auth|senha)\b/i;
+const MENTIONS_SECRET = new RegExp(
+  /passw|passphrase|kennwort|contrase|secret|token|cred(?:s\b|ential)|login|community|/.source +
+    /\b(?:passe?|keys?(?!-)|ps?wd?|psk|pin|auth|senha)\b/.source,
+  'i',
+);
 
 /** Replaces everything in a named value that is not known to be harmless. */
 export function keepHarmlessParts(name: string, value: string, search: SecretSearch): string {
