@@ -204,7 +204,10 @@ test('a file can extend a timed maintenance', async () => {
 });
 
 test('loading a unit that is enabled warns', async () => {
-  server.machines = [{ node: 'n1' }, { node: 'n2', enabled: ['systemd:nginx'] }];
+  server.machines = [
+    { node: 'n1' },
+    { node: 'n2', unitRisks: [{ agent: 'systemd:nginx', kind: 'enabled', unit: 'nginx' }] },
+  ];
   const { err } = await run(ConfigureLoad, write('a.crm', 'primitive web systemd:nginx'));
   expect(err).toMatch(/warning: the unit nginx is enabled on n2, .*systemctl disable nginx/);
 });
