@@ -67,21 +67,6 @@ export function storedConfiguration(cluster: Cluster, edited: Configuration): Co
   return withMarksOf(configuration, { ...edited, nodes });
 }
 
-const ID_IN_XPATH = /(\b(?:node|node_state|transient_attributes|lrm)\[@id=)(["'])(.*?)\2/g;
-const ID_IN_XML = /(<node\s(?:[^>]*\s)?id=|\spath="\/cib\/configuration\/nodes\/node\[@id=)(["'])(.*?)\2/g;
-
-/** COMPATIBILITY: up to 0.10.0 the CIB showed a node's name or stored id, by which scripts may still select it. */
-export function withShownNodeIds(cluster: Cluster, text: string, syntax: 'xml' | 'xpath' = 'xml'): string {
-  if (cluster.fileHeader?.()) return text;
-  const { nodes } = shownConfiguration(cluster);
-  const selector = syntax === 'xml' ? ID_IN_XML : ID_IN_XPATH;
-  return text.replace(selector, (whole, start: string, quote: string, id: string) => {
-    if (nodes.some((each) => each.id === id)) return whole;
-    const name = cluster.configuration().configuration.nodes.find((each) => each.id === id)?.name ?? id;
-    return `${start}${quote}${nodes.find((each) => each.name === name)?.id ?? id}${quote}`;
-  });
-}
-
 function bareNode(name: string): ConfiguredNode {
   return { id: name, name, attributes: [], utilization: [] };
 }

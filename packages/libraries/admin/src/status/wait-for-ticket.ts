@@ -1,4 +1,5 @@
-import { type ControlClient, isUnheard, listed, type StatusReport } from '@holdfast/client';
+import type { ControlClient, StatusReport } from '@holdfast/client';
+import { isUnheard, listed } from '@holdfast/health';
 import { explainState, reportsOf } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
 import { obstacleTo } from './wait-obstacle.ts';
@@ -67,7 +68,6 @@ export function waitForTicketRelease(
 function whyNotReleased(status: StatusReport | undefined, ticket: string): string {
   if (status === undefined || !status.quorate || isUnheard(status))
     return 'no current status is available from a leader';
-  if (status.tickets === undefined) return 'the leader runs an older version that does not report tickets';
   const users = ticketUsers(status, ticket);
   if (users.length > 0) return users.map((id) => describeUser(status, id)).join('; ');
   const pending = status.nodes.filter(({ state }) => state === 'pending').map(({ name }) => name);

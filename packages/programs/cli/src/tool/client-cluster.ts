@@ -5,14 +5,7 @@ import {
   fetchConfiguration,
   stalenessOf,
 } from '@holdfast/admin';
-import {
-  type ApiResponse,
-  type ControlClient,
-  noLeaderError,
-  type PreviewAnswer,
-  type StateAnswer,
-  type StatusReport,
-} from '@holdfast/client';
+import type { ApiResponse, ControlClient, PreviewAnswer, StateAnswer, StatusReport } from '@holdfast/client';
 import {
   HoldfastError,
   type RevisionedConfiguration,
@@ -21,6 +14,7 @@ import {
 } from '@holdfast/model';
 import type { Cluster, ClusterNode, CommandRequest } from '@holdfast/pacemaker-tools';
 import { unpackCluster } from '@holdfast/policy-engine';
+import { noLeaderError } from '@holdfast/protocol';
 
 /** The configuration and the state, as read together. */
 interface Snapshot extends StateAnswer {
@@ -28,15 +22,11 @@ interface Snapshot extends StateAnswer {
 }
 
 /**
- * Returns the state for display. A CIB file and a daemon of version 0.9.0 have no route for it, but offer a preview.
+ * Returns the state for display. A CIB file has no route for it, but offers a preview.
  * @throws HoldfastError
  */
 export async function fetchState(client: ControlClient, isFile: boolean): Promise<StateAnswer> {
-  try {
-    if (!isFile) return await client.state();
-  } catch (error) {
-    if (!(error instanceof HoldfastError && error.code === 'REQUEST_INVALID')) throw error;
-  }
+  if (!isFile) return client.state();
   return { information: (await client.preview()).now, isCurrent: true };
 }
 

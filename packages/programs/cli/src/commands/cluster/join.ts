@@ -1,5 +1,6 @@
-import { DEFAULT_SOCKET, readTokenBody, splitJoinToken } from '@holdfast/client';
+import { DEFAULT_SOCKET } from '@holdfast/client';
 import { DEFAULT_TIMING, formatTiming, HoldfastError, isSameTiming, outlastElection } from '@holdfast/model';
+import { readTokenBody, splitJoinToken } from '@holdfast/protocol';
 import { Args, Flags } from '@oclif/core';
 import { confirmMembership, type MembershipResult } from '../../cluster/existing-membership.ts';
 import { localAddresses, routeTowards } from '../../cluster/local-addresses.ts';
@@ -79,7 +80,7 @@ export class ClusterJoin extends HoldfastCommand {
     }
     const report = await client.join(token);
     this.printLines(`${report.name} joined cluster ${report.clusterName ?? ''}`);
-    // A token without timing comes from a cluster with the default timing, or from version 0.1.0.
+    // A token without timing comes from a cluster with the default timing.
     if (timing === undefined && report.timing && !isSameTiming(report.timing, DEFAULT_TIMING))
       this.logToStderr(
         `warning: this node has ${formatTiming(report.timing)}, but the cluster probably has the default timing. ` +
