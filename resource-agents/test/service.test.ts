@@ -81,6 +81,13 @@ describe('a service', () => {
     await agents.expectCode('service', 'monitor', parameters, 7);
   });
 
+  test('that never becomes ready fails to start with the cause, although the last check had no time', async () => {
+    const parameters = { command: 'exec sleep 60', ready_command: 'sleep 0.5; echo not yet >&2; exit 3' };
+    const { exitReason } = await agents.run('service', 'start', parameters, { timeoutMs: 8000 });
+    expect(exitReason).toContain('exited with code 3: not yet');
+    await agents.expectCode('service', 'stop', parameters, 0);
+  });
+
   test('that ignores the stop signal is killed after stop_timeout', async () => {
     const ignoring = join(agents.directory, 'ignoring');
     const parameters = {
@@ -148,7 +155,7 @@ describe('a service', () => {
   test('rejects invalid parameters', async () => {
     const base = { command: 'true' };
     await agents.expectCode('service', 'validate-all', { ...base, ready_tcp: 'nowhere' }, 6);
-    await agents.expectCode('service', 'validate-all', { ...base, ready_http: 'https://x/' }, 6);
+    await agents.expectCode('service', 'validate-all', { ...base, ready_http: 'ftp://x/' }, 6);
     await agents.expectCode('service', 'validate-all', { ...base, environment: 'A=1 B' }, 6);
     await agents.expectCode('service', 'validate-all', { ...base, stop_signal: 'STOP' }, 6);
     await agents.expectCode('service', 'start', { ...base, user: 'no-such-user' }, 2);
@@ -226,7 +233,7 @@ describe('readiness checks', () => {
     const port = (server.address() as { port: number }).port;
     const url = new URL(`http://127.0.0.1:${port}/`);
     expect(await checkTcp({ host: '127.0.0.1', port }, 20_000)).toBeUndefined();
-    answer = ' ';
+    answer = 'HTTP/1.1 ';
     expect(await checkHttp(url, 200)).toContain('did not respond within 200 ms');
     answer = 'x'.repeat(1000);
     expect(await checkHttp(url, 20_000)).toContain('did not return an HTTP response');

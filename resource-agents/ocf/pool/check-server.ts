@@ -1,9 +1,7 @@
 import { spawn } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
-import { request as requestHttp } from 'node:http';
-import { request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
-import { checkTcp, unsafeForRoot } from '@holdfast/executor/host';
+import { checkTcp, httpProblem, httpStatus, unsafeForRoot } from '@holdfast/executor/host';
 import { isGoodStatus } from '@holdfast/model';
 import { startCheck } from '../../shared/scripts/start-check.ts';
 
@@ -37,35 +35,17 @@ export async function checkServer(
   return runHttpCheck(check, host, port);
 }
 
-function runHttpCheck(check: ServerCheck, host: string, port: number): Promise<string | undefined> {
+async function runHttpCheck(check: ServerCheck, host: string, port: number): Promise<string | undefined> {
   const { kind, ask, statuses, timeoutMs } = check;
-  const name = check.host ?? (isIP(host) === 6 ? `[${host}]` : host);
-  return new Promise((resolve) => {
-    const options = {
-      host,
-      port,
-      path: ask.startsWith('/') ? ask : `/${ask}`,
-      headers: { host: name, 'user-agent': 'holdfast', connection: 'close' },
-      agent: false as const,
-      signal: AbortSignal.timeout(timeoutMs),
-    };
-    // Skip verification: servers are addressed by IP, which their certificates do not name.
-    const secure = {
-      rejectUnauthorized: false,
-      ...(isIP(name) || name.startsWith('[') ? {} : { servername: name }),
-    };
-    const request = kind === 'https' ? requestHttps({ ...options, ...secure }) : requestHttp(options);
-    request.once('response', (response) => {
-      const { statusCode = 0 } = response;
-      response.destroy();
-      resolve(isGoodStatus(statuses, statusCode) ? undefined : `returned HTTP status ${statusCode}`);
-    });
-    request.once('error', (error: NodeJS.ErrnoException) => {
-      const timedOut = error.name === 'AbortError' || error.name === 'TimeoutError';
-      resolve(timedOut ? `did not respond within ${timeoutMs} ms` : (error.code ?? error.message));
-    });
-    request.end();
-  });
+  const path = ask.startsWith('/') ? ask : `/${ask}`;
+  const headers = { host: check.host ?? (isIP(host) === 6 ? `[${host}]` : host) };
+  try {
+    const target = { protocol: `${kind}:`, host, port, path, headers };
+    const status = await httpStatus(target, AbortSignal.timeout(timeoutMs));
+    return isGoodStatus(statuses, status) ? undefined : `returned HTTP status ${status}`;
+  } catch (error) {
+    return httpProblem(error, timeoutMs);
+  }
 }
 
 async function runDnsCheck(host: string, port: number, check: ServerCheck): Promise<string | undefined> {

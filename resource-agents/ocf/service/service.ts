@@ -14,7 +14,7 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { invalidCheckIn, serviceProblem, unsafeCheck } from '@holdfast/executor/host';
+import { invalidCheckIn, problemToReport, serviceProblem, unsafeCheck } from '@holdfast/executor/host';
 import { watchForErrorLine } from './startup-output.ts';
 
 /** Set during a start, which ends with a monitor. A process of the agent runs one operation. */
@@ -69,7 +69,8 @@ const PARAMETERS = {
   }),
   ready_http: parameter.string({
     text: 'HTTP readiness check',
-    longText: 'An http:// URL that must return a status from 200 to 399.',
+    longText:
+      'An http:// or https:// URL that must return a status from 200 to 399. Certificates are not verified.',
   }),
   ready_timeout: parameter.time({ text: 'Timeout of one readiness check', default: 5000 }),
   stop_signal: parameter.string({
@@ -158,8 +159,10 @@ export const service = defineAgent({
     const serves = await context.waitUntil(async () => {
       if (pid === undefined || findProcess(pid) === undefined)
         throw new AgentError(exitedMessage(context, startupError?.()));
-      problem = await readinessProblem(context);
-      return problem === undefined;
+      const { remainingMs } = context;
+      const latest = await readinessProblem(context);
+      if (latest !== undefined) problem = problemToReport(problem, latest, remainingMs);
+      return latest === undefined;
     });
     if (!serves) throw new AgentError(`timed out waiting for the service to become ready: ${problem}`);
   },

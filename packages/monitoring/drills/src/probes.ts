@@ -1,5 +1,6 @@
-import { request as requestHttp } from 'node:http';
 import { connect } from 'node:net';
+import { urlToHttpOptions } from 'node:url';
+import { httpStatus } from '@holdfast/executor/host';
 import { HoldfastError, harmlessValue } from '@holdfast/model';
 import type { AlertRunner } from '@holdfast/ports';
 import type { ServiceWatchOptions } from './service-watch.ts';
@@ -53,25 +54,12 @@ async function probeCommand(runner: AlertRunner, command: string): Promise<boole
   return (await runner.run(run)) === undefined;
 }
 
-/**
- * Probes a URL. Any status below 500 is a success. The certificate is not verified: clients may trust a CA that this
- * host does not, and services are often probed by an address that the certificate does not cover.
- */
+/** Probes a URL. Any status below 500 is a success. */
 function probeUrl(url: string, signal: AbortSignal): Promise<boolean> {
-  return new Promise((resolve) => {
-    const options = { signal, agent: false as const, headers: { connection: 'close' } };
-    const isSecure = new URL(url).protocol === 'https:';
-    const request = isSecure
-      ? // Loaded here, because every daemon would otherwise keep the TLS modules in memory.
-        process.getBuiltinModule('node:https').request(url, { ...options, rejectUnauthorized: false })
-      : requestHttp(url, options);
-    request.once('response', (response) => {
-      response.destroy();
-      resolve((response.statusCode ?? 0) < 500);
-    });
-    request.once('error', () => resolve(false));
-    request.end();
-  });
+  return httpStatus(urlToHttpOptions(new URL(url)), signal).then(
+    (status) => status < 500,
+    () => false,
+  );
 }
 
 function probePort(host: string, port: number, signal: AbortSignal): Promise<boolean> {

@@ -1,4 +1,5 @@
-import { connect } from 'node:net';
+import { get } from 'node:http';
+import { json } from 'node:stream/consumers';
 
 /** The result of one request to the service, as seen by a client outside the cluster. */
 export interface PollSample {
@@ -70,24 +71,12 @@ export function findOverlappingInstances(samples: readonly PollSample[]): string
   return [...returned];
 }
 
-/** Sends one HTTP request on a raw socket, so that no connection is reused and nothing is cached. */
+/** Sends one request on a new connection, because an earlier one may lead to a node that has lost the address. */
 function fetchIdentity(endpoint: string, timeoutMs: number): Promise<PollSample['identity']> {
-  const at = endpoint.lastIndexOf(':');
-  return new Promise((resolve) => {
-    let response = '';
-    const socket = connect({ host: endpoint.slice(0, at), port: Number(endpoint.slice(at + 1)) });
-    socket.setTimeout(timeoutMs, () => socket.destroy());
-    socket.on('connect', () => socket.write('GET /identity HTTP/1.0\r\nhost: holdfast\r\n\r\n'));
-    socket.on('data', (data) => {
-      response += data;
-    });
-    socket.on('error', () => undefined);
-    socket.on('close', () => {
-      try {
-        resolve(JSON.parse(response.slice(response.indexOf('\r\n\r\n'))) as PollSample['identity']);
-      } catch {
-        resolve(null);
-      }
-    });
-  });
+  return new Promise<PollSample['identity']>((resolve, reject) => {
+    const request = get(`http://${endpoint}/identity`, { agent: false, timeout: timeoutMs }, (response) =>
+      resolve(json(response) as Promise<PollSample['identity']>),
+    );
+    request.on('timeout', () => request.destroy()).on('error', reject);
+  }).catch(() => null);
 }

@@ -1,8 +1,10 @@
-import { connect, type Socket } from 'node:net';
+import { connect } from 'node:net';
+import { urlToHttpOptions } from 'node:url';
+import { httpProblem, httpStatus } from './http-status.ts';
 import { unsafeForRoot } from './is-replaceable.ts';
 
-/** Maximum number of characters of an HTTP response searched for the status line. */
-const STATUS_LINE_LENGTH = 64;
+/** A check that has less time than this may fail although the service is healthy. */
+export const LAST_ATTEMPT_MS = 1000;
 
 /** The exit code of a shell for a program that it may not run. */
 const CANNOT_EXECUTE = 126;
@@ -31,8 +33,8 @@ export type CheckRunner = (
 export function invalidCheckIn({ ready_tcp, ready_http }: ServiceChecks): string | undefined {
   if (ready_tcp !== undefined && parseEndpoint(ready_tcp) === undefined)
     return `parameter ready_tcp: "${ready_tcp}" is not HOST:PORT`;
-  if (ready_http !== undefined && !(URL.canParse(ready_http) && new URL(ready_http).protocol === 'http:'))
-    return `parameter ready_http: "${ready_http}" is not an http:// URL`;
+  if (ready_http !== undefined && !/^https?:$/.test(URL.parse(ready_http)?.protocol ?? ''))
+    return `parameter ready_http: "${ready_http}" is not an http:// or https:// URL`;
   return undefined;
 }
 
@@ -58,6 +60,14 @@ export async function serviceProblem(
   return checkHttp(new URL(ready_http), timeoutMs);
 }
 
+/**
+ * Chooses the problem that explains a failed start. The last attempts have so little time that they hide the cause.
+ * @param availableMs the time that the operation had left when the latest attempt began
+ */
+export function problemToReport(earlier: string | undefined, latest: string, availableMs: number): string {
+  return availableMs < LAST_ATTEMPT_MS ? (earlier ?? latest) : latest;
+}
+
 /** Returns the result that stands for a command which root must not run, unless the user has chosen root by name. */
 export async function unsafeCheck({
   ready_command = '',
@@ -75,47 +85,9 @@ export function parseEndpoint(text: string): Endpoint | undefined {
 }
 
 /** Opens a TCP connection. @returns the error, or undefined if the connection was accepted */
-export async function checkTcp(endpoint: Endpoint, timeoutMs: number): Promise<string | undefined> {
-  return withSocket(endpoint, timeoutMs, (socket, done) => {
-    socket.once('connect', () => done(undefined));
-  });
-}
-
-/** Sends an HTTP GET request. @returns the error, or undefined if the status is 200 to 399 */
-export async function checkHttp(url: URL, timeoutMs: number): Promise<string | undefined> {
-  const endpoint = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 80) };
-  // Use a raw socket, because loading an HTTP client would cost more than the rest of a monitor.
-  return withSocket(endpoint, timeoutMs, (socket, done) => {
-    let response = '';
-    socket.setEncoding('latin1');
-    socket.once('connect', () => {
-      const path = `${url.pathname}${url.search}`;
-      socket.write(
-        `GET ${path} HTTP/1.1\r\nHost: ${url.host}\r\nUser-Agent: holdfast\r\nConnection: close\r\n\r\n`,
-      );
-    });
-    socket.on('data', (text: string) => {
-      response += text;
-      const status = /^HTTP\/\d(?:\.\d)? (\d{3})/.exec(response)?.[1];
-      if (status !== undefined) {
-        done(
-          Number(status) >= 200 && Number(status) < 400 ? undefined : `${url.href} returned status ${status}`,
-        );
-      } else if (response.length > STATUS_LINE_LENGTH) {
-        done(`${url.href} did not return an HTTP response`);
-      }
-    });
-    socket.once('end', () => done(`${url.href} closed the connection without a response`));
-  });
-}
-
-function withSocket(
-  { host, port }: Endpoint,
-  timeoutMs: number,
-  exchange: (socket: Socket, done: (problem: string | undefined) => void) => void,
-): Promise<string | undefined> {
+export function checkTcp({ host, port }: Endpoint, timeoutMs: number): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port });
+    const socket = connect({ host, port }, () => done(undefined));
     const done = (problem: string | undefined) => {
       clearTimeout(timer);
       socket.destroy();
@@ -125,6 +97,16 @@ function withSocket(
     socket.once('error', (error: NodeJS.ErrnoException) =>
       done(`${host}:${port}: ${error.code ?? error.message}`),
     );
-    exchange(socket, done);
   });
+}
+
+/** Sends an HTTP GET request. @returns the error, or undefined if the status is 200 to 399 */
+export async function checkHttp(url: URL, timeoutMs: number): Promise<string | undefined> {
+  const withoutLogin = `${url.origin}${url.pathname}${url.search}`;
+  try {
+    const status = await httpStatus(urlToHttpOptions(url), AbortSignal.timeout(Math.ceil(timeoutMs)));
+    return status >= 200 && status < 400 ? undefined : `${withoutLogin} returned status ${status}`;
+  } catch (error) {
+    return `${withoutLogin} ${httpProblem(error, timeoutMs)}`;
+  }
 }

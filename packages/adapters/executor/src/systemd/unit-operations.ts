@@ -1,4 +1,5 @@
 import { OCF } from '@holdfast/model';
+import { LAST_ATTEMPT_MS, problemToReport } from '../host/service-checks.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { reloadSoon } from './daemon-reload.ts';
 import { hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
@@ -66,8 +67,6 @@ export const UNIT_OPERATIONS: Readonly<Record<string, (operation: UnitOperation)
 const NO_SUCH_UNIT = 5;
 /** How long a monitor waits for the final result of a service that has exited. The status is clean meanwhile. */
 const ENDING_MS = 500;
-/** With less time left, a monitor reports a failed check instead of repeating it and timing out. */
-const LAST_ATTEMPT_MS = 1000;
 const INSTALLATION_POLL_MS = 1000;
 /** How long a stop without a configured timeout lets the processes that a unit has left exit by themselves. */
 const LEFTOVERS_MS = 10_000;
@@ -149,10 +148,13 @@ async function prepareTimer(operation: UnitOperation, tree: UnitTree): Promise<v
 
 /** Waits until a started service passes its checks, or has ended. */
 async function awaitAnswer(operation: UnitOperation, started: UnitOutcome): Promise<UnitOutcome> {
-  const { name, session } = operation;
+  const { name, session, context } = operation;
+  let problem: string | undefined;
   for (let outcome = started; ; ) {
-    const problem = await unansweredCheck(operation);
-    if (problem === undefined) return outcome;
+    const availableMs = context.remainingMs();
+    const latest = await unansweredCheck(operation);
+    if (latest === undefined) return outcome;
+    problem = problemToReport(problem, latest, availableMs);
     await session.pause(problem);
     outcome = outcomeOfStart(await session.read(name));
     if (outcome.rcCode !== OCF.ok) return outcome;
