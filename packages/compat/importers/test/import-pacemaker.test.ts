@@ -179,6 +179,11 @@ service {
     );
     expect(() => imported(DUMMY, { corosync })).toThrow(problem);
   });
+
+  test('rejects a corosync.conf whose sections are nested very deeply', () => {
+    const corosync = 'totem {\n'.repeat(100_000) + '}\n'.repeat(100_000);
+    expect(() => imported(DUMMY, { corosync })).toThrow(/nested more than 32 deep.*line 33/);
+  });
 });
 
 describe('features without a Holdfast equivalent', () => {

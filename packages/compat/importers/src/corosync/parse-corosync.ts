@@ -23,10 +23,13 @@ interface OpenSection extends CorosyncSection {
   readonly unread: number[];
 }
 
+/** Real files nest three deep. The limit protects the functions that recurse. */
+const MAX_DEPTH = 32;
+
 /**
  * Parses a `corosync.conf` of any version as Corosync does. A line is classified by testing for `{`, `:` and `}`, in
  * that order. Comments must be on their own lines.
- * @throws HoldfastError CONFIG_SYNTAX for unbalanced braces
+ * @throws HoldfastError CONFIG_SYNTAX for unbalanced or too deeply nested braces
  */
 export function parseCorosync(text: string, source?: string): CorosyncSection {
   const root = openSection('', 1);
@@ -42,6 +45,7 @@ export function parseCorosync(text: string, source?: string): CorosyncSection {
     const brace = written.indexOf('{');
     const colon = written.indexOf(':');
     if (brace >= 0) {
+      if (open.length > MAX_DEPTH) refuse(`sections are nested more than ${MAX_DEPTH} deep`, line);
       const section = openSection(written.slice(0, brace).trim(), line);
       within.sections.push(section);
       open.push(section);

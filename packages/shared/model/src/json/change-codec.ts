@@ -2,7 +2,18 @@ import type { ChangeOperation, ConfigurationChange, EntityPosition } from '../ch
 import { ENTITY_KINDS, type Entity } from '../change/entity.ts';
 import { HoldfastError } from '../errors/holdfast-error.ts';
 import { LIMITS } from '../limits.ts';
-import { byKind, type Codec, count, DecodeError, list, object, oneOf, optional, text } from './codec.ts';
+import {
+  byKind,
+  type Codec,
+  count,
+  DecodeError,
+  LimitError,
+  list,
+  object,
+  oneOf,
+  optional,
+  text,
+} from './codec.ts';
 import {
   attributeBlockCodec,
   constraintCodec,
@@ -92,6 +103,10 @@ export function decodeOrThrow<T>(codec: Codec<T>, json: unknown, what: string): 
     return codec.decode(json, 0);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    throw new HoldfastError('JSON_INVALID', { what, problem: `${what}${error.path} ${error.problem}` });
+    throw new HoldfastError('JSON_INVALID', {
+      what,
+      problem: `${what}${error.path} ${error.problem}`,
+      ...(error instanceof LimitError && { diagnosis: 'a value exceeds a fixed limit', hint: 'shorten it' }),
+    });
   }
 }

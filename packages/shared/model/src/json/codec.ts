@@ -19,6 +19,9 @@ export class DecodeError extends Error {
   }
 }
 
+/** Thrown when a JSON value has the right shape, but is too large. */
+export class LimitError extends DecodeError {}
+
 /** Encodes a value as plain JSON with a fixed key order, and validates and decodes such JSON. */
 export interface Codec<T> {
   encode(value: T): unknown;
@@ -67,7 +70,7 @@ export function string(min: number, max: number): Codec<string> {
     encode: identity,
     decode(json) {
       if (typeof json !== 'string' || json.length < min) throw new DecodeError('must be a string');
-      if (json.length > max) throw new DecodeError(`is longer than ${max} characters`);
+      if (json.length > max) throw new LimitError(`is longer than ${max} characters`);
       return json;
     },
   };
@@ -112,7 +115,7 @@ export function list<T>(codec: Codec<T>, limit: number = LIMITS.listLength): Cod
     encode: (value) => value.map((each) => codec.encode(each)),
     decode(json, depth) {
       if (!Array.isArray(json)) throw new DecodeError('must be a list');
-      if (json.length > limit) throw new DecodeError(`has more than ${limit} entries`);
+      if (json.length > limit) throw new LimitError(`has more than ${limit} entries`);
       return json.map((each: unknown, index) => stepInto(codec, each, depth, index));
     },
   };
@@ -128,7 +131,7 @@ export function record<T>(
     decode(json, depth) {
       const source = plainObject(json);
       const names = Object.keys(source);
-      if (names.length > limit) throw new DecodeError(`has more than ${limit} entries`);
+      if (names.length > limit) throw new LimitError(`has more than ${limit} entries`);
       for (const name of names) stepInto(codec, source[name], depth, name);
       return source as Readonly<Record<string, T>>;
     },
