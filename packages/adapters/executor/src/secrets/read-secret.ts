@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -120,10 +121,8 @@ async function readFile(file: string): Promise<SecretRead> {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(MAX_BYTES + 1), 0, MAX_BYTES + 1, 0);
     if (bytesRead > MAX_BYTES) return { problem: `${file} is larger than ${MAX_BYTES / 1024} KiB` };
     const bytes = buffer.subarray(0, bytesRead);
-    const text = bytes.toString('utf8');
-    if (text.includes('\0') || !bytes.equals(Buffer.from(text)))
-      return { problem: `${file} is not UTF-8 text` };
-    const value = text.replace(/\r?\n$/, '');
+    if (bytes.includes(0) || !isUtf8(bytes)) return { problem: `${file} is not UTF-8 text` };
+    const value = new TextDecoder().decode(bytes).replace(/\r?\n$/, '');
     if (value === '') return { problem: `${file} is empty` };
     const exposure = `other users have access to ${file} (mode ${(stats.mode & 0o777).toString(8)})`;
     return { value, exposure: stats.mode & EXPOSING_MODE ? exposure : undefined };

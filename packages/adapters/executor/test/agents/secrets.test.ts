@@ -72,6 +72,11 @@ describe('a reference', () => {
     expect(JSON.stringify([result, host.log])).not.toContain('rose');
   });
 
+  test('is replaced without the byte order mark and line end of a Windows editor', async () => {
+    await run('windows', 'start', { vault: file('windows', '\uFEFFrose\r\n') });
+    expect(got('windows')).toBe('rose');
+  });
+
   test('that has changed since the start is given to a stop with both values', async () => {
     const attributes = { vault: file('c', 'aster') };
     await run('changed', 'start', attributes);

@@ -13,7 +13,7 @@ const DOCUMENT_START = /^[^!-~]*[<{[]/;
 const CHUNK_BYTES = 64 * 1024;
 
 /**
- * Reads a file, or standard input for `-`, and decodes it in the detected encoding.
+ * Reads a file, or standard input for `-`, and decodes it.
  * @throws HoldfastError FILE_UNREADABLE, TEXT_ENCODING, CONFIG_TOO_LARGE
  */
 export async function readInput(file: string): Promise<string> {
@@ -73,7 +73,8 @@ export async function readSecretInput(file: string, what: string): Promise<strin
     return prompter.ask(`${what}: `, true).finally(() => prompter.close());
   }
   try {
-    return (file === '-' ? await readStandardInput() : readFileBytes(file)).toString('utf8');
+    const bytes = file === '-' ? await readStandardInput() : readFileBytes(file);
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch (error) {
     throw new HoldfastError('USAGE', { problem: `cannot read the ${what}: ${(error as Error).message}` });
   }

@@ -3,6 +3,7 @@ import { isIP, SocketAddress } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import type { MemberTiming } from '@holdfast/client';
+import { decodeText } from '@holdfast/formats';
 import { HoldfastError, isMemberName, withoutPort } from '@holdfast/model';
 import { replaceFileSync } from '@holdfast/store/files';
 
@@ -66,7 +67,7 @@ export function configuredName(): string | undefined {
 function readSettings(): object {
   if (!isConfigured()) return {};
   try {
-    return JSON.parse(readFileSync(LOCAL_CONFIGURATION, 'utf8')) as object;
+    return JSON.parse(decodeText(readFileSync(LOCAL_CONFIGURATION))) as object;
   } catch (error) {
     throw new HoldfastError('FILE_UNREADABLE', {
       path: LOCAL_CONFIGURATION,

@@ -30,7 +30,7 @@ describe('field cases', () => {
     run(Simulate, join(CASES, name), '--node-up', 'n1', '--node-up', 'n2', ...argv);
 
   test.each([
-    ['latin1.crm', 'invalid UTF-8 byte 0xFC (ü in Latin-1)', 'line 1, column 37'],
+    ['latin1.crm', 'the input is not valid UTF-8', 'line 1, column 37'],
     ['smart-quotes.crm', '“ is not an ASCII quote: use " or \'', 'line 1, column 33'],
     ['zero-width.crm', 'the text contains a zero-width space (U+200B)', 'line 1, column 11'],
     [

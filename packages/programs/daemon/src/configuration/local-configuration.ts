@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
+import { decodeText } from '@holdfast/formats';
 import {
   DEFAULT_TIMING,
   DETECTION_TIMEOUT_MS,
@@ -136,9 +137,9 @@ const SOCKET_PATH_LIMIT = 107;
 export function loadLocalConfiguration(path: string): LocalConfiguration {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = decodeText(readFileSync(path));
   } catch (error) {
-    const code = (error as NodeJS.ErrnoException).code ?? String(error);
+    const code = error instanceof HoldfastError ? error.message : (error as NodeJS.ErrnoException).code;
     throw new HoldfastError('LOCAL_CONFIG_INVALID', { path, problem: `cannot read the file (${code})` });
   }
   return parseLocalConfiguration(text, path);

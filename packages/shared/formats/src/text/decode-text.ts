@@ -1,115 +1,48 @@
 import { HoldfastError } from '@holdfast/model';
 
-/** Matches the encoding in an XML declaration. Without one, a document is UTF-8 (XML 1.0, 4.3.3). */
-const XML_DECLARATION = /^<\?xml\s[^>]*?\bencoding\s*=\s*["']([A-Za-z][A-Za-z0-9._-]*)["']/;
+/**
+ * Matches the encoding in an XML declaration. Without one, a document is UTF-8 (XML 1.0, 4.3.3). So is one that
+ * declares ASCII, or that declares UTF-16 in single bytes, as it does after a conversion.
+ */
+const XML_DECLARATION = /^<\?xml\s[^>]*?\bencoding\s*=\s*["'](?!utf-?(?:8|16)|us-ascii)([a-z][\w.-]*)["']/i;
 const DECLARATION_LENGTH = 200;
-/** Magic numbers of compressed files and the program that unpacks each. Pacemaker compresses its scheduler inputs. */
-const COMPRESSED_FORMATS: readonly (readonly [bytes: readonly number[], program: string])[] = [
-  [[0x42, 0x5a, 0x68], 'bunzip2'],
-  [[0x1f, 0x8b], 'gunzip'],
-  [[0xfd, 0x37, 0x7a], 'unxz'],
-  [[0x28, 0xb5, 0x2f, 0xfd], 'unzstd'],
-];
 /** ANSI color sequences, which can be included in text copied from a terminal. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one.
 const COLOURS = /\x1b\[[\d;]*m/g;
-const START = { line: 1, column: 1 };
-/** Number of bytes sampled to detect UTF-16 without a byte order mark. */
-const SAMPLE_BYTES = 64;
 
 /**
- * Decodes a text file: UTF-8 with or without a byte order mark, UTF-16, or XML in its declared encoding. Strips ANSI
+ * Decodes a text file in the encoding that its byte order mark or XML declaration names, or else as UTF-8. Strips ANSI
  * colors and normalizes line endings to `\n`.
  * @param source name of the input for errors, such as a file name
+ * @param fatal false replaces invalid bytes with U+FFFD
  * @throws HoldfastError TEXT_ENCODING with the position of the first invalid byte
  */
-export function decodeText(bytes: Uint8Array, source?: string): string {
-  const text = decode(bytes, source).replace(COLOURS, '');
-  return text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text;
-}
-
-function decode(bytes: Uint8Array, source: string | undefined): string {
-  const packed = COMPRESSED_FORMATS.find(([first]) => first.every((byte, at) => bytes[at] === byte));
-  if (packed)
-    throw unreadable(`the input is compressed: decompress it with ${packed[1]} first`, START, source);
-  const wide = utf16(bytes);
-  if (wide !== undefined) return decodeAs(wide, bytes, source);
-  const head = new TextDecoder('latin1').decode(bytes.subarray(0, DECLARATION_LENGTH));
-  const declared = XML_DECLARATION.exec(head)?.[1];
-  // A UTF-16 declaration that is readable as single bytes is left over from a conversion, so decode as UTF-8.
-  if (declared === undefined || /^utf-?(8|16)|^us-ascii$/i.test(declared)) return utf8(bytes, source);
-  return decodeAs(declared, bytes, source);
-}
-
-/** Detects `utf-16le` or `utf-16be` from a byte order mark, or from every second byte being 0. */
-function utf16(bytes: Uint8Array): string | undefined {
-  const [first, second, third, fourth] = bytes;
-  if (first === 0xff && second === 0xfe) return third === 0 && fourth === 0 ? 'utf-32le' : 'utf-16le';
-  if (first === 0xfe && second === 0xff) return 'utf-16be';
-  const sample = bytes.subarray(0, Math.min(bytes.length, SAMPLE_BYTES) & ~1);
-  if (sample.length < 4) return undefined;
-  const zeros = (from: number): number =>
-    sample.reduce((sum, byte, at) => sum + Number(byte === 0 && at % 2 === from), 0);
-  const [even, odd] = [zeros(0), zeros(1)];
-  if (odd > sample.length / 4 && even === 0) return 'utf-16le';
-  return even > sample.length / 4 && odd === 0 ? 'utf-16be' : undefined;
-}
-
-function decodeAs(encoding: string, bytes: Uint8Array, source: string | undefined): string {
-  let decoder: { decode(bytes: Uint8Array): string };
+export function decodeText(bytes: Uint8Array, source?: string, { fatal = true } = {}): string {
+  const encoding = encodingOf(bytes);
+  let text: string;
   try {
-    decoder = new TextDecoder(encoding, { fatal: true });
-  } catch {
-    throw unreadable(`unsupported encoding ${encoding}`, START, source);
+    text = new TextDecoder(encoding, { fatal }).decode(bytes);
+  } catch (error) {
+    if (error instanceof RangeError) throw unreadable(`unsupported encoding ${encoding}`, '', source);
+    const [before = ''] = new TextDecoder(encoding).decode(bytes).split('\uFFFD', 1);
+    throw unreadable(`the input is not valid ${encoding}`, before, source);
   }
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    throw unreadable(
-      `the input appears to be encoded in ${encoding}, but is not valid ${encoding}`,
-      START,
-      source,
-    );
+  if (text.includes('\0')) {
+    const problem = 'the input contains a zero byte, as UTF-32 and UTF-16 without a byte order mark do';
+    throw unreadable(problem, text.slice(0, text.indexOf('\0')), source);
   }
+  return text.replace(COLOURS, '').replace(/\r\n?/g, '\n');
 }
 
-function utf8(bytes: Uint8Array, source: string | undefined): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    const at = firstUnreadable(bytes);
-    const before = new TextDecoder().decode(bytes.subarray(0, at));
-    const lineStart = before.lastIndexOf('\n') + 1;
-    const place = { line: before.split('\n').length, column: before.length - lineStart + 1 };
-    const byte = (bytes[at] ?? 0).toString(16).toUpperCase().padStart(2, '0');
-    const letter = new TextDecoder('windows-1252').decode(bytes.subarray(at, at + 1));
-    const guess = /\p{L}|\p{P}|\p{S}/u.test(letter) ? ` (${letter} in Latin-1)` : '';
-    throw unreadable(`invalid UTF-8 byte 0x${byte}${guess}`, place, source);
-  }
+function encodingOf(bytes: Uint8Array): string {
+  const head = String.fromCharCode(...bytes.subarray(0, DECLARATION_LENGTH));
+  if (head.startsWith('\xff\xfe')) return 'UTF-16LE';
+  if (head.startsWith('\xfe\xff')) return 'UTF-16BE';
+  return XML_DECLARATION.exec(head)?.[1] ?? 'UTF-8';
 }
 
-function firstUnreadable(bytes: Uint8Array): number {
-  for (let at = 0; at < bytes.length; ) {
-    const lead = bytes[at] ?? 0;
-    const length = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-    if (length > 1 && !isCharacter(bytes.subarray(at, at + length))) return at;
-    at += length;
-  }
-  return bytes.length;
-}
-
-function isCharacter(bytes: Uint8Array): boolean {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes) !== '';
-  } catch {
-    return false;
-  }
-}
-
-function unreadable(
-  problem: string,
-  place: { readonly line: number; readonly column: number },
-  source: string | undefined,
-): HoldfastError {
+/** @param before the text that precedes the problem */
+function unreadable(problem: string, before: string, source: string | undefined): HoldfastError {
+  const place = { line: before.split('\n').length, column: before.length - before.lastIndexOf('\n') };
   return new HoldfastError('TEXT_ENCODING', { problem }, source === undefined ? place : { source, ...place });
 }

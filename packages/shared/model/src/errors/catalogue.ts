@@ -309,8 +309,8 @@ export const CATALOGUE = {
   },
   TEXT_ENCODING: {
     what: 'invalid text encoding: {problem}',
-    why: 'input must be UTF-8, UTF-16 or in the encoding given in its XML declaration',
-    action: 'save the file as UTF-8',
+    why: 'input must be UTF-8, UTF-16 with a byte order mark, or in the encoding given in its XML declaration',
+    action: 'save the file as UTF-8, or decompress it if it is compressed',
     exitCode: EXIT.data,
   },
   TIMEOUT: {

@@ -65,12 +65,7 @@ function readFile(path: string): ForeignFile {
 
 /** keepalived reads bytes, so comments may have any encoding. The importer refuses undecodable values. */
 function decoded(name: string, bytes: Buffer): ForeignFile {
-  try {
-    return { name, text: decodeText(bytes, name) };
-  } catch (error) {
-    if (!(error as Error).message.includes('invalid UTF-8')) throw error;
-    return { name, text: decodeText(Buffer.from(bytes.toString('utf8')), name) };
-  }
+  return { name, text: decodeText(bytes, name, { fatal: false }) };
 }
 
 /** Reads a host's script. A copy next to its configuration takes precedence, because this may be another host. */
