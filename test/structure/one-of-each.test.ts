@@ -26,6 +26,20 @@ const JOBS: readonly SharedJob[] = [
     allowed: ['packages/shared/model/src/values/agent-name.ts'],
   },
   {
+    use: 'cFunction',
+    pattern: /'koffi'/,
+    allowed: ['packages/adapters/linux/src/libc.ts'],
+  },
+  {
+    use: 'readProcessStat',
+    pattern: /\/proc\/.*\/stat['`],/,
+    allowed: [
+      'packages/adapters/linux/src/process-stat.ts',
+      // This one reads without blocking the daemon, and calls parseProcessStat.
+      'packages/monitoring/drills/src/kill-service.ts',
+    ],
+  },
+  {
     use: 'replaceFile',
     pattern: /\brenameSync\b|import \{[^}]*\brename\b[^}]*\} from 'node:fs/,
     allowed: [

@@ -1,7 +1,7 @@
 import { constants, openSync, readSync, writeSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { promisify } from 'node:util';
 import { RawSocket } from '@holdfast/executor/host';
+import { cFunction } from '@holdfast/linux';
 import type { PosixLockOutcome, PosixLockRequest } from '@holdfast/protocol';
 import { decodeRequest, encodeReply, RECORD_BYTES } from './plock-record.ts';
 
@@ -21,13 +21,6 @@ const RECEIVE_BUFFER_BYTES = 64 * 1024 * 1024;
 const POLL_TIMEOUT_MS = 2000;
 
 type Argument = number | Uint8Array | Int32Array;
-type Native = ((...values: readonly Argument[]) => number) & { async(...values: readonly unknown[]): void };
-
-const koffi = createRequire(import.meta.url)('koffi') as {
-  load(path: null): { func(declaration: string): Native };
-  errno(): number;
-};
-const libc = koffi.load(null);
 
 /** A request of the kernel to join (`online`) or leave (`offline`) a lockspace. */
 export interface LockspaceEvent {
@@ -37,7 +30,7 @@ export interface LockspaceEvent {
 
 /** Tries to lock an open file until the process exits. */
 export function tryToLock(descriptor: number): boolean {
-  return libc.func('int flock(int, int)')(descriptor, LOCK_EX_NB) === 0;
+  return cFunction('int flock(int, int)')(descriptor, LOCK_EX_NB) === 0;
 }
 
 /** The requests that the kernel's DLM sends to its controller: uevents and POSIX lock requests. */
@@ -45,7 +38,7 @@ export class KernelEvents {
   readonly #uevents = openUeventSocket();
   readonly #locks = openSync('/dev/dlm_plock', constants.O_RDWR | constants.O_NONBLOCK);
   readonly #buffer = Buffer.alloc(8192);
-  readonly #poll = promisify(libc.func('int poll(void *, unsigned long, int)').async) as (
+  readonly #poll = promisify(cFunction('int poll(void *, unsigned long, int)').async) as (
     ...values: readonly Argument[]
   ) => Promise<number>;
 

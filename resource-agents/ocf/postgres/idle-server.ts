@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { AgentState } from '@holdfast/agent-sdk';
+import { readProcessStat } from '@holdfast/linux';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import type { RehearsalFacts } from '../../shared/database/rehearsal.ts';
 import { configurationFile } from '../../shared/database/server-paths.ts';
@@ -107,7 +108,7 @@ function appearanceOf(context: Context): string | undefined {
   const { pgdata } = context.parameters;
   try {
     const pid = postmasterPid(pgdata);
-    if (pid === undefined || !/\) S /.test(readFileSync(`/proc/${pid}/stat`, 'latin1'))) return undefined;
+    if (pid === undefined || readProcessStat(pid)?.state !== 'S') return undefined;
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').match(/\d+/g) ?? [];
     const titles = children
       .map((child) => `${child} ${titleOf(Number(child))}`)

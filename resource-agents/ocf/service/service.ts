@@ -99,7 +99,7 @@ export const service = defineAgent({
   longText:
     'Runs a command in the background, monitors its process, and checks its readiness with a command, a TCP ' +
     'connection or an HTTP request. The start completes when the service is ready. The stop terminates the ' +
-    'process and all its child processes. Works on any Unix and does not require root.',
+    'process and all its child processes. Does not require root.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pidfile:-${HA_RSCTMP}/service-${OCF_RESOURCE_INSTANCE}.pid}',
   hosted: true,

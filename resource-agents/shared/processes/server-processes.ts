@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { AgentError, findProcess, pathExists, unlessAbsent } from '@holdfast/agent-sdk';
+import { AgentError, findProcess, unlessAbsent } from '@holdfast/agent-sdk';
 
 /** The errors of /proc for a process that this user may not inspect. */
 export const DENIED = ['EACCES', 'EPERM'];
@@ -18,7 +18,6 @@ export function postmasterPid(pgdata: string): number | undefined {
  * postmaster is found by its command line, and the backends by sharing its working directory.
  */
 export function serverProcesses(pgdata: string): number[] {
-  if (!hasProc()) return [postmasterPid(pgdata)].filter((pid) => pid !== undefined);
   const servers = readdirSync('/proc')
     .map(Number)
     .filter((pid) => pid > 1 && isServer(pid) && !isInContainer(pid, pgdata));
@@ -82,7 +81,6 @@ function lockHolder(path: string): number | undefined {
 
 /** Returns true if the process runs `postgres` with this data directory as its cwd or `-D` argument. */
 function isOfServer(pid: number, pgdata: string): boolean {
-  if (!hasProc()) return true;
   if (!runsServer(pid) || isInContainer(pid, pgdata)) return false;
   const own = fileId(pgdata);
   return dataDirectoryOf(pid) === resolve(pgdata) || (own !== undefined && fileId(cwdOf(pid)) === own);
@@ -116,9 +114,9 @@ function dataDirectoryOf(pid: number): string | undefined {
   return path?.startsWith('/') ? resolve(path) : undefined;
 }
 
-/** Returns true if the process's executable is `postgres`, or if there is no /proc to check. */
+/** Returns true if the process's executable is `postgres`. */
 function runsServer(pid: number): boolean {
-  return !hasProc() || programOf(pid) === 'postgres';
+  return programOf(pid) === 'postgres';
 }
 
 /** Returns the name of a process's executable, or its command name if this user may not inspect it. */
@@ -127,8 +125,4 @@ export function programOf(pid: number): string | undefined {
   // The path ends with "(deleted)" if a package upgrade has replaced the executable.
   if (path !== undefined) return basename(path).replace(/ \(deleted\)$/, '');
   return unlessAbsent(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim(), DENIED);
-}
-
-function hasProc(): boolean {
-  return pathExists('/proc/self/cwd');
 }

@@ -19,7 +19,7 @@ function run(command: string, ...args: string[]): boolean {
 const root = scratchDirectory();
 const shim = join(root, 'failing-fsync.so');
 const source = fileURLToPath(new URL('failing-fsync.c', import.meta.url));
-const haveShim = process.platform === 'linux' && run('cc', '-shared', '-fPIC', '-o', shim, source);
+const haveShim = run('cc', '-shared', '-fPIC', '-o', shim, source);
 if (!haveShim) console.log('skipped: the test with a failing fsync needs Linux and a C compiler');
 
 async function checkEverythingAcknowledged(path: string, acknowledged: number): Promise<void> {

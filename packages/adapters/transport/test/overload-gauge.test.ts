@@ -16,7 +16,7 @@ test('a process is overloaded only while it needs a CPU for much of the time, an
   expect(after(5000, Number.NaN)).toBe(false);
 });
 
-test.skipIf(process.platform !== 'linux')('a thread that computes without a pause is overloaded', () => {
+test('a thread that computes without a pause is overloaded', () => {
   const gauge = new OverloadGauge();
   gauge.sample();
   for (const endMs = performance.now() + 500; performance.now() < endMs; );

@@ -1,8 +1,6 @@
 import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findByEnvironment, findProcess, listProcesses } from '../src/index.ts';
-import { listByPs } from '../src/process/list-processes.ts';
 
 test('finds a process by pid and by environment variable, but not after it has exited', async () => {
   const value = `test-${process.pid}`;
@@ -22,14 +20,4 @@ test('finds a process by pid and by environment variable, but not after it has e
   await ended;
   expect(findProcess(pid)).toBeUndefined();
   expect(findByEnvironment('HOLDFAST_TEST_MARK', value)).toEqual([]);
-});
-
-test.skipIf(!existsSync('/bin/ps'))('ps provides the same information on hosts without /proc', async () => {
-  const child = spawn('sleep', ['30'], { detached: true });
-  const pid = child.pid!;
-  const [found] = listByPs(pid);
-  expect(found).toMatchObject({ pid, parentPid: process.pid, groupId: pid, sessionId: pid });
-  expect(found?.startedAt).toMatch(/\d{2}:\d{2}:\d{2} \d{4}$/);
-  expect(listByPs().map((each) => each.pid)).toEqual(expect.arrayContaining([pid, process.pid]));
-  child.kill('SIGKILL');
 });

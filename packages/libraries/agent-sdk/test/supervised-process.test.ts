@@ -46,7 +46,7 @@ test('a program runs in the background, logs to its file, and is stopped with al
   expect(existsSync(join(directory, 'pid'))).toBe(false);
 });
 
-test.runIf(process.platform === 'linux')('a program runs until its last thread has exited', async () => {
+test('a program runs until its last thread has exited', async () => {
   const program = [
     'import ctypes, threading, time',
     'threading.Thread(target=time.sleep, args=[60]).start()',

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -16,7 +16,6 @@ import {
   parameter,
   SupervisedProcess,
 } from '../src/index.ts';
-import { listByPs } from '../src/process/list-processes.ts';
 
 let directory = '';
 let pidFile = '';
@@ -65,15 +64,13 @@ describe('a command', () => {
   });
 });
 
-test.each(['exit 0', 'kill -9 $$'])('`%s` in place of ps or id is an error', async (script) => {
-  for (const name of ['ps', 'id'])
-    writeFileSync(join(directory, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+test.each(['exit 0', 'kill -9 $$'])('`%s` in place of id is an error', async (script) => {
+  writeFileSync(join(directory, 'id'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   vi.stubEnv('PATH', directory);
-  expect.soft(() => listByPs(process.ppid)).toThrow('ps failed');
   await expect(identityOfUser('nobody')).rejects.toMatchObject({ exitCode: 1 });
 });
 
-describe.skipIf(!existsSync('/proc/self'))('a process', () => {
+describe('a process', () => {
   test('does not count as gone when the agent has no free file descriptor', () => {
     const program = `import { openSync } from 'node:fs';
       import { findProcess } from '${new URL('../src/index.ts', import.meta.url)}';

@@ -1,4 +1,5 @@
 import { readdir, readFile, readlink } from 'node:fs/promises';
+import { parseProcessStat } from '@holdfast/linux';
 import { resourceIdOf } from '@holdfast/model';
 import type { AlertRunner } from '@holdfast/ports';
 
@@ -65,11 +66,11 @@ async function processesOf({ resource, socket }: Victim): Promise<number[]> {
     const pid = Number(name);
     if (!Number.isInteger(pid)) continue;
     try {
-      const stat = await readFile(`/proc/${pid}/stat`, 'latin1');
-      const [state, parent] = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 2);
-      parents.set(pid, Number(parent));
+      const stat = parseProcessStat(await readFile(`/proc/${pid}/stat`, 'latin1'));
+      if (stat === undefined) continue;
+      parents.set(pid, stat.parentPid);
       // Reading the environment of a process in uninterruptible sleep would block.
-      if (state === 'D' || state === 'Z') continue;
+      if (stat.state === 'D') continue;
       const environment = (await readFile(`/proc/${pid}/environ`, 'latin1')).split('\0');
       const value = (key: string) =>
         environment.find((each) => each.startsWith(`${key}=`))?.slice(key.length + 1);

@@ -1,7 +1,7 @@
 import { close } from 'node:fs';
-import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { getSystemErrorMessage } from 'node:util';
+import { cFunction, declareStruct, errno } from '@holdfast/linux';
 
 const DECLARATIONS = {
   socket: 'int socket(int, int, int)',
@@ -27,22 +27,16 @@ export type FilterInstruction = readonly [code: number, ifTrue: number, ifFalse:
 type Name = keyof typeof DECLARATIONS;
 type Value = number | string | Buffer | { readonly length: number; readonly instructions: Buffer };
 type Call = (...values: readonly Value[]) => number;
-type Library = Record<Name, Call> & { errno(): number };
+type Library = Record<Name, Call>;
 
 let library: Library | undefined;
 
 /** Loads the C library's socket calls, which takes some milliseconds the first time. Node has no raw sockets. */
 export function loadSocketCalls(): Library {
   if (library) return library;
-  const koffi = createRequire(import.meta.url)('koffi') as {
-    load(path: null): { func(declaration: string): Call };
-    struct(name: string, members: Readonly<Record<string, string>>): unknown;
-    errno(): number;
-  };
-  koffi.struct('sock_fprog', { length: 'uint16_t', instructions: 'const uint8_t *' });
-  const libc = koffi.load(null);
-  const calls = Object.entries(DECLARATIONS).map(([name, declaration]) => [name, libc.func(declaration)]);
-  library = { ...Object.fromEntries(calls), errno: () => koffi.errno() } as Library;
+  declareStruct('sock_fprog', { length: 'uint16_t', instructions: 'const uint8_t *' });
+  const calls = Object.entries(DECLARATIONS).map(([name, declaration]) => [name, cFunction(declaration)]);
+  library = Object.fromEntries(calls) as Library;
   return library;
 }
 
@@ -57,10 +51,10 @@ export class SocketError extends Error {
   readonly errno: number;
 
   constructor(call: string) {
-    const errno = loadSocketCalls().errno();
-    super(`${call}: ${getSystemErrorMessage(-errno)}`);
+    const number = errno();
+    super(`${call}: ${getSystemErrorMessage(-number)}`);
     this.call = call;
-    this.errno = errno;
+    this.errno = number;
   }
 }
 
@@ -110,7 +104,6 @@ export class RawSocket {
 
   /** Blocks the process while the queue of the interface is full, so the daemon must not use it. */
   send(packet: Buffer, to: Buffer): void {
-    const { errno } = loadSocketCalls();
     const { EAGAIN, ENOBUFS } = constants.errno;
     for (let waitedMs = 0; !this.trySend(packet, to); waitedMs++) {
       if (![EAGAIN, ENOBUFS].includes(errno()) || waitedMs === SEND_WAIT_MS) throw new SocketError('sendto');
@@ -120,7 +113,7 @@ export class RawSocket {
 
   /** Returns the packets that have arrived, but no more than `limit`. */
   receive(limit = Number.POSITIVE_INFINITY): Buffer[] {
-    const { recv, errno } = loadSocketCalls();
+    const { recv } = loadSocketCalls();
     const packets: Buffer[] = [];
     while (packets.length < limit) {
       const packet = Buffer.alloc(MAX_PACKET_BYTES);

@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 import { getSystemErrorMessage } from 'node:util';
+import { cFunction, errno, readProcessStat } from '@holdfast/linux';
 
 /** Nice levels by which the daemon is raised. A busy service thread then gets about a ninth of its CPU share. */
 const NICE_BOOST = 10;
@@ -33,10 +33,7 @@ export function raisePriority(): void {
  * children have their own sessions, but a shared session, such as a terminal's, must not be changed.
  */
 function leadsSession(): boolean {
-  const fields = readFileSync('/proc/self/stat', 'utf8')
-    .replace(/^.*\) /, '')
-    .split(' ');
-  return Number(fields[3]) === process.pid;
+  return readProcessStat(process.pid)?.sessionId === process.pid;
 }
 
 /** SCHED_RR with SCHED_RESET_ON_FORK, so that no later thread or child process inherits the policy. */
@@ -52,14 +49,10 @@ const REAL_TIME_PRIORITY = 1;
  */
 export function useRealTimeScheduling(isMainThreadOnly = false): string | undefined {
   try {
-    const koffi = createRequire(import.meta.url)('koffi') as {
-      load(path: null): { func(declaration: string): (...values: readonly unknown[]) => number };
-      errno(): number;
-    };
-    const setScheduler = koffi.load(null).func('int sched_setscheduler(int, int, const int *)');
+    const setScheduler = cFunction('int sched_setscheduler(int, int, const int *)');
     for (const thread of isMainThreadOnly ? [process.pid] : threadsOf(process.pid)) {
       if (setScheduler(thread, REAL_TIME_POLICY, [REAL_TIME_PRIORITY]) !== 0)
-        return getSystemErrorMessage(-koffi.errno());
+        return getSystemErrorMessage(-errno());
     }
     return undefined;
   } catch (error) {

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { readProcessStat } from '@holdfast/linux';
 import { OPERATION_MARK } from './spawn-protocol.ts';
 
 /** A process as listed in /proc. */
@@ -15,9 +16,6 @@ export interface ProcessEntry {
   readonly uninterruptible: boolean;
 }
 
-/** Whether this system has /proc, so that a failure to read it leaves unknown which processes are alive. */
-export const HAS_PROC = process.platform === 'linux';
-
 const SIGKILL_BIT = 0x100;
 const PREFIX = `${OPERATION_MARK}=`;
 
@@ -25,10 +23,10 @@ const PREFIX = `${OPERATION_MARK}=`;
  * Lists all live processes with their group and operation mark, or returns undefined if /proc cannot be read.
  * Zombies are excluded: they run no code, and in a container they may never be reaped.
  */
-export function listProcesses(procDirectory = '/proc'): ProcessEntry[] | undefined {
+export function listProcesses(): ProcessEntry[] | undefined {
   try {
-    const pids = readdirSync(procDirectory).map(Number).filter(Number.isInteger);
-    return pids.flatMap((pid) => processEntry(pid, procDirectory) ?? []);
+    const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);
+    return pids.flatMap((pid) => processEntry(pid) ?? []);
   } catch {
     return undefined;
   }
@@ -52,25 +50,22 @@ export function hasPendingKill(pid: number): boolean {
 }
 
 /** Returns undefined if the process has exited. */
-export function processEntry(pid: number, procDirectory = '/proc'): ProcessEntry | undefined {
+export function processEntry(pid: number): ProcessEntry | undefined {
   try {
-    const stat = readFileSync(`${procDirectory}/${pid}/stat`, 'latin1');
-    // The command name can contain spaces and parentheses, so count fields from the last `)`.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20);
-    // The state is that of the first thread, and the others may still run.
-    if ((fields[0] === 'Z' || fields[0] === 'X') && Number(fields[17]) <= 1) return undefined;
-    const uninterruptible = fields[0] === 'D';
-    const mark = uninterruptible ? undefined : readMark(procDirectory, pid);
-    const [, parentId, groupId, sessionId] = fields.map(Number) as [number, number, number, number];
-    return { pid, parentId, groupId, sessionId, startedAt: fields[19] ?? '', mark, uninterruptible };
+    const stat = readProcessStat(pid);
+    if (stat === undefined) return undefined;
+    const { parentPid: parentId, groupId, sessionId, startedAt } = stat;
+    const uninterruptible = stat.state === 'D';
+    const mark = uninterruptible ? undefined : readMark(pid);
+    return { pid, parentId, groupId, sessionId, startedAt, mark, uninterruptible };
   } catch (error) {
     return ignoreIfGone(error);
   }
 }
 
-function readMark(procDirectory: string, pid: number): string | undefined {
+function readMark(pid: number): string | undefined {
   try {
-    const environment = readFileSync(`${procDirectory}/${pid}/environ`, 'latin1');
+    const environment = readFileSync(`/proc/${pid}/environ`, 'latin1');
     const start = environment.startsWith(PREFIX) ? 0 : environment.indexOf(`\0${PREFIX}`) + 1;
     if (start === 0 && !environment.startsWith(PREFIX)) return undefined;
     const end = environment.indexOf('\0', start);

@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, unlinkSync } from 'node:fs';
 import { tryOrWarn } from './log-warning.ts';
-import { HAS_PROC, listProcesses } from './marked-processes.ts';
+import { listProcesses } from './marked-processes.ts';
 import { prestartMark } from './spawn-protocol.ts';
 
 /**
@@ -55,7 +55,7 @@ export class OperationJournal {
    */
   findOrphans(): string[] {
     const marks = tryOrWarn('cannot check for orphaned operations', () => readdirSync(this.#directory)) ?? [];
-    const all = listProcesses() ?? (HAS_PROC ? undefined : []);
+    const all = listProcesses();
     if (all === undefined) return marks;
     const processes = new Map(all.map((entry) => [entry.pid, entry]));
     return marks.filter((mark) => {

@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
+import { readProcessStat } from '@holdfast/linux';
 import { processEntry } from './marked-processes.ts';
 import type { ProcessExit } from './spawn-protocol.ts';
 
@@ -99,8 +100,7 @@ function ancestorsOf(pid: number): number[] {
 export function hasExited(pid: number): boolean {
   try {
     process.kill(pid, 0);
-    // A process whose first thread has exited is shown as a zombie while its other threads still run.
-    return /^State:\s+[ZX].*^Threads:\s+[01]$/ms.test(readFileSync(`/proc/${pid}/status`, 'latin1'));
+    return readProcessStat(pid) === undefined;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ESRCH';
   }

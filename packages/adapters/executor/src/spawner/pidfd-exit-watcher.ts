@@ -1,14 +1,7 @@
 import { closeSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { type CFunction, cFunction } from '@holdfast/linux';
 import { RawSocket } from '../host/raw-socket.ts';
 import type { ExitWatcher } from './pid-file-watcher.ts';
-
-type Call = (...values: readonly unknown[]) => number;
-interface CLibrary {
-  func(declaration: string): Call & {
-    async(...values: readonly [...unknown[], (error: Error | null, result: number) => void]): void;
-  };
-}
 
 /** Linux constants. The system call number of pidfd_open(2) is the same on every architecture. */
 const PIDFD_OPEN = 434;
@@ -27,13 +20,11 @@ const RETRY_MS = 100;
 
 /**
  * Creates an exit watcher based on pidfds, which needs no polling. Node has no such API, so it calls libc through koffi
- * and blocks one worker thread. Returns undefined on Linux before 5.3 and on other systems.
+ * and blocks one worker thread. Returns undefined on Linux before 5.3.
  */
 export function createPidfdExitWatcher(): ExitWatcher | undefined {
-  if (process.platform !== 'linux') return undefined;
   try {
-    const koffi = createRequire(import.meta.url)('koffi') as { load(path: null): CLibrary };
-    const watcher = new PidfdExitWatcher(koffi.load(null));
+    const watcher = new PidfdExitWatcher();
     return watcher.isSupported ? watcher : undefined;
   } catch {
     return undefined;
@@ -43,19 +34,19 @@ export function createPidfdExitWatcher(): ExitWatcher | undefined {
 class PidfdExitWatcher implements ExitWatcher {
   /** False if the kernel has no pidfds or no descriptor is available. */
   readonly isSupported: boolean;
-  readonly #syscall: Call;
-  readonly #control: Call;
-  readonly #wait: ReturnType<CLibrary['func']>;
+  readonly #syscall: CFunction;
+  readonly #control: CFunction;
+  readonly #wait: CFunction;
   readonly #epoll: number;
   readonly #events = Buffer.alloc(MAX_EVENTS * EVENT_BYTES);
   readonly #waiting = new Map<number, () => void>();
 
-  constructor(library: CLibrary) {
-    this.#syscall = library.func('long syscall(long, int, unsigned int)');
-    this.#control = library.func('int epoll_ctl(int, int, int, uint8_t *)');
-    this.#wait = library.func('int epoll_wait(int, _Out_ uint8_t *, int, int)');
-    this.#epoll = library.func('int epoll_create1(int)')(EPOLL_CLOEXEC);
-    const eventfd = library.func('int eventfd(unsigned int, int)');
+  constructor() {
+    this.#syscall = cFunction('long syscall(long, int, unsigned int)');
+    this.#control = cFunction('int epoll_ctl(int, int, int, uint8_t *)');
+    this.#wait = cFunction('int epoll_wait(int, _Out_ uint8_t *, int, int)');
+    this.#epoll = cFunction('int epoll_create1(int)')(EPOLL_CLOEXEC);
+    const eventfd = cFunction('int eventfd(unsigned int, int)');
     const own = this.#open(process.pid);
     if (own >= 0) closeSync(own);
     this.isSupported = own >= 0 && this.#epoll >= 0;

@@ -1,11 +1,12 @@
 // Node.js starts a program with fork, which copies the page tables of the spawner and makes it fault on every page that
 // it writes afterwards. posix_spawn does neither, and so halves the spawner's CPU time for a monitor.
+
 import { EventEmitter } from 'node:events';
 import { closeSync, constants as files } from 'node:fs';
-import { createRequire } from 'node:module';
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
+import { cFunction } from '@holdfast/linux';
 
 /** The part of `ChildProcess` that the supervision of an operation needs. */
 export interface Child {
@@ -83,7 +84,7 @@ function reap(): void {
 }
 
 function libraryOnce(): typeof library {
-  if (library !== undefined || process.platform !== 'linux') return library;
+  if (library !== undefined) return library;
   try {
     library = loadLibrary();
     process.on('SIGCHLD', reap);
@@ -94,32 +95,28 @@ function libraryOnce(): typeof library {
 }
 
 function loadLibrary() {
-  const koffi = createRequire(import.meta.url)('koffi') as {
-    load(path: null): { func(declaration: string): (...values: readonly unknown[]) => number };
-  };
-  const libc = koffi.load(null);
   const attributes = Buffer.alloc(STRUCT_BYTES);
   const errors = [
-    libc.func('int posix_spawnattr_init(void *)')(attributes),
-    libc.func('int posix_spawnattr_setsigdefault(void *, void *)')(
+    cFunction('int posix_spawnattr_init(void *)')(attributes),
+    cFunction('int posix_spawnattr_setsigdefault(void *, void *)')(
       attributes,
       Buffer.alloc(STRUCT_BYTES, 0xff),
     ),
-    libc.func('int posix_spawnattr_setsigmask(void *, void *)')(attributes, Buffer.alloc(STRUCT_BYTES)),
-    libc.func('int posix_spawnattr_setflags(void *, short)')(attributes, SPAWN_FLAGS),
+    cFunction('int posix_spawnattr_setsigmask(void *, void *)')(attributes, Buffer.alloc(STRUCT_BYTES)),
+    cFunction('int posix_spawnattr_setflags(void *, short)')(attributes, SPAWN_FLAGS),
   ];
   if (errors.some((error) => error !== 0)) throw new Error('cannot set the attributes of posix_spawn');
   return {
     attributes,
     actions: Buffer.alloc(STRUCT_BYTES),
     result: new Int32Array(new ArrayBuffer(8)),
-    initActions: libc.func('int posix_spawn_file_actions_init(void *)'),
-    destroyActions: libc.func('int posix_spawn_file_actions_destroy(void *)'),
-    addOpen: libc.func('int posix_spawn_file_actions_addopen(void *, int, str, int, unsigned int)'),
-    addChdir: libc.func('int posix_spawn_file_actions_addchdir_np(void *, str)'),
-    addDup: libc.func('int posix_spawn_file_actions_adddup2(void *, int, int)'),
-    pipe: libc.func('int pipe2(void *, int)'),
-    spawn: libc.func('int posix_spawn(void *, str, void *, void *, str *, str *)'),
-    wait: libc.func('int waitpid(int, void *, int)'),
+    initActions: cFunction('int posix_spawn_file_actions_init(void *)'),
+    destroyActions: cFunction('int posix_spawn_file_actions_destroy(void *)'),
+    addOpen: cFunction('int posix_spawn_file_actions_addopen(void *, int, str, int, unsigned int)'),
+    addChdir: cFunction('int posix_spawn_file_actions_addchdir_np(void *, str)'),
+    addDup: cFunction('int posix_spawn_file_actions_adddup2(void *, int, int)'),
+    pipe: cFunction('int pipe2(void *, int)'),
+    spawn: cFunction('int posix_spawn(void *, str, void *, void *, str *, str *)'),
+    wait: cFunction('int waitpid(int, void *, int)'),
   };
 }

@@ -1,4 +1,4 @@
-import { HAS_PROC, listProcesses, type ProcessEntry } from './marked-processes.ts';
+import { listProcesses, type ProcessEntry } from './marked-processes.ts';
 
 /**
  * The processes of one operation: its process group, processes with its mark, and their descendants. Descendants are
@@ -24,11 +24,11 @@ export interface ProcessControl {
   signalGroup(groupId: number, signal: NodeJS.Signals): void;
 }
 
-/** Process control for this host: uses /proc on Linux, and only the process group elsewhere. */
+/** Process control for this host. While /proc cannot be read, an operation counts as alive. */
 export const hostProcesses: ProcessControl = {
   members(scope) {
     const all = listProcesses();
-    if (all === undefined) return HAS_PROC || groupExists(scope.groupId) ? [scope.groupId] : [];
+    if (all === undefined) return [scope.groupId];
     return membersAmong(all, scope).map(({ pid }) => pid);
   },
   signal(scope, signal) {
@@ -45,7 +45,7 @@ export const hostProcesses: ProcessControl = {
 /** Kills all processes with one of the marks, and their descendants. Returns how many were alive, or 1 if unknown. */
 export function killMarked(marks: readonly string[]): number {
   const all = listProcesses();
-  if (all === undefined) return HAS_PROC ? 1 : 0;
+  if (all === undefined) return 1;
   // A group id of -1 matches no process.
   const scopes = marks.map((mark) => ({ groupId: -1, mark, known: new Map<number, string>() }));
   const living = new Set(scopes.flatMap((scope) => membersAmong(all, scope).map(({ pid }) => pid)));
@@ -76,15 +76,6 @@ function membersAmong(all: readonly ProcessEntry[], scope: OperationScope): Proc
     }
   }
   return [...members.values()];
-}
-
-function groupExists(groupId: number): boolean {
-  try {
-    process.kill(-groupId, 0);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 export function sendSignal(pid: number, signal: NodeJS.Signals): void {

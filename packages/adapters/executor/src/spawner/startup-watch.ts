@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
+import { readProcessStat } from '@holdfast/linux';
 import { STARTUP_SIGNS } from '@holdfast/model';
 
 const CHECK_MS = 1000;
@@ -55,10 +56,7 @@ export class StartupWatch {
 /** Whether all threads of a process wait for an event, rather than for the CPU or a disk. */
 export function isAsleep(pid: number): boolean {
   try {
-    const threads = `/proc/${pid}/task`;
-    return readdirSync(threads).every((id) =>
-      /\) S [^)]*$/.test(readFileSync(`${threads}/${id}/stat`, 'latin1')),
-    );
+    return readdirSync(`/proc/${pid}/task`).every((id) => readProcessStat(pid, Number(id))?.state === 'S');
   } catch {
     return false;
   }

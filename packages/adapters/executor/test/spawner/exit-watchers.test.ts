@@ -18,7 +18,7 @@ function sleeper(): { readonly pid: number; end(): void } {
 }
 
 const [major = 0, minor = 0] = release().split('.').map(Number);
-const hasPidfds = process.platform === 'linux' && (major > 5 || (major === 5 && minor >= 3));
+const hasPidfds = major > 5 || (major === 5 && minor >= 3);
 const kernel = createPidfdExitWatcher();
 
 describe.each([
@@ -60,5 +60,5 @@ describe.each([
 });
 
 test('the pidfd watcher is available on Linux', () => {
-  expect(kernel !== undefined).toBe(process.platform === 'linux');
+  expect(kernel !== undefined).toBe(true);
 });

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { readProcessStat } from '@holdfast/linux';
 
 /** A development daemon or one of its descendants. */
 export interface MarkedProcess {
@@ -37,10 +38,7 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
 /** Returns the start time of a process in clock ticks since boot, or undefined if it does not exist. */
 export function processStartTime(pid: number): string | undefined {
   try {
-    const fields = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    const [state = '', ...others] = fields.slice(fields.lastIndexOf(')') + 2).split(' ');
-    // A zombie process counts as exited.
-    return /[ZX]/.test(state) ? undefined : others[18];
+    return readProcessStat(pid)?.startedAt;
   } catch {
     return undefined;
   }

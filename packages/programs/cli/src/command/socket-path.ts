@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DevMember, defaultDevDirectory, readDevRecord } from '@holdfast/admin';
 import { DEFAULT_SOCKET } from '@holdfast/client';
+import { readProcessStat } from '@holdfast/linux';
 
 const SOCKET_VARIABLE = 'HOLDFAST_SOCKET';
 
@@ -26,8 +27,8 @@ export function resolveSocket(
 
 function isDaemonRunning({ pidFile }: DevMember): boolean {
   try {
-    const stat = readFileSync(`/proc/${readFileSync(pidFile, 'utf8').trim()}/stat`, 'latin1');
-    return !/^[TtZX]/.test(stat.slice(stat.lastIndexOf(')') + 2));
+    const stat = readProcessStat(Number(readFileSync(pidFile, 'utf8')));
+    return stat !== undefined && stat.state !== 'T' && stat.state !== 't';
   } catch {
     return false;
   }

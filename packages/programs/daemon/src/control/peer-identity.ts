@@ -1,5 +1,5 @@
-import { createRequire } from 'node:module';
 import type { Socket } from 'node:net';
+import { type CFunction, cFunction } from '@holdfast/linux';
 import type { PageVisitor } from '@holdfast/protocol';
 
 /** The process and user at the other end of a Unix socket, as reported by the kernel. */
@@ -8,12 +8,6 @@ export interface PeerIdentity {
   readonly uid: number;
   /** The dashboard user whose token came with the request. Their permissions replace those of `uid`. */
   readonly visitor?: PageVisitor;
-}
-
-/** A loaded function of the C library. */
-type CFunction = (...values: readonly unknown[]) => number;
-interface CLibrary {
-  func(declaration: string): CFunction;
 }
 
 const SOL_SOCKET = 1;
@@ -25,7 +19,7 @@ let getsockopt: CFunction | null | undefined;
 
 /**
  * Reads a connection's SO_PEERCRED, which the connecting process cannot forge. Node has no API for it, so the C library
- * is called through koffi. Returns null if it is unavailable, as on systems other than Linux.
+ * is called through koffi. Returns null if it is unavailable.
  */
 export function identifyPeer(socket: Socket): PeerIdentity | null {
   getsockopt ??= loadGetsockopt();
@@ -45,10 +39,8 @@ export function prepareToIdentify(): boolean {
 }
 
 function loadGetsockopt(): CFunction | null {
-  if (process.platform !== 'linux') return null;
   try {
-    const koffi = createRequire(import.meta.url)('koffi') as { load(path: null): CLibrary };
-    return koffi.load(null).func('int getsockopt(int, int, int, _Out_ uint8_t *, _Inout_ uint32_t *)');
+    return cFunction('int getsockopt(int, int, int, _Out_ uint8_t *, _Inout_ uint32_t *)');
   } catch {
     return null;
   }

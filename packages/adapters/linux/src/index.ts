@@ -1,0 +1,4 @@
+/** @holdfast/linux: the C library and /proc. */
+
+export { type CFunction, cFunction, declareStruct, errno } from './libc.ts';
+export { parseProcessStat, readProcessStat } from './process-stat.ts';
