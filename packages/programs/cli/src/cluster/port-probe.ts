@@ -1,14 +1,14 @@
 import { connect } from 'node:net';
+import { hostOfAddress, portOfAddress } from '@holdfast/model';
 
 /** Connection timeout, long enough for a running host behind a slow link. Milliseconds. */
 const CONNECT_TIMEOUT_MS = 3_000;
 
 /** Returns true if `HOST:PORT` accepts TCP connections. An IPv6 host is written in brackets. */
 export function acceptsConnections(address: string): Promise<boolean> {
-  const at = address.lastIndexOf(':');
-  const host = address.slice(0, at).replace(/^\[|\]$/g, '');
+  const [host, port] = [hostOfAddress(address), portOfAddress(address)];
   return new Promise((resolve) => {
-    const socket = connect({ host, port: Number(address.slice(at + 1)), timeout: CONNECT_TIMEOUT_MS });
+    const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
     const finish = (isListening: boolean): void => {
       socket.destroy();
       resolve(isListening);

@@ -1,6 +1,7 @@
 import { isIP, SocketAddress } from 'node:net';
+import { hostOfAddress, portOfAddress } from '@holdfast/model';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
-import { hostOf, type LinkSettings } from '../configuration/local-configuration.ts';
+import type { LinkSettings } from '../configuration/local-configuration.ts';
 
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::'];
 
@@ -34,14 +35,13 @@ export function outdatedAddressWarning(
 }
 
 function mayBeSame(one: string, other: string): boolean {
-  const portOf = (address: string) => Number(address.slice(address.lastIndexOf(':') + 1));
   const hosts = [one, other].map(specificIp);
-  return portOf(one) === portOf(other) && (hosts.includes(undefined) || hosts[0] === hosts[1]);
+  return portOfAddress(one) === portOfAddress(other) && (hosts.includes(undefined) || hosts[0] === hosts[1]);
 }
 
 /** Returns the IP address in its canonical spelling, or undefined for a host name or a wildcard. */
 function specificIp(hostAndPort: string): string | undefined {
-  const host = hostOf(hostAndPort);
+  const host = hostOfAddress(hostAndPort);
   if (!isIP(host)) return undefined;
   const { address } = new SocketAddress({ address: host, family: isIP(host) === 6 ? 'ipv6' : 'ipv4' });
   return WILDCARDS.includes(address) ? undefined : address;

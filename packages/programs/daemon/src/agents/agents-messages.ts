@@ -1,36 +1,37 @@
-import type { AgentDescription, AgentsReport, AgentsRequest, UnreadableAgent } from '@holdfast/protocol';
-import { isStringArray, malformed, readPeerObject } from '../member/peer-json.ts';
+import { codec } from '@holdfast/model';
+import type { AgentsReport, AgentsRequest } from '@holdfast/protocol';
+import { knownEntries, readPeerMessage } from '../member/peer-json.ts';
+
+const { anything, flag, lenient, list, nullable, optional, string, text } = codec;
 
 const MAX_AGENTS = 1000;
+const REQUEST = lenient({ agents: list(text, MAX_AGENTS), describe: optional(flag), check: optional(flag) });
+const REPORT = lenient({
+  node: text,
+  missing: list(text),
+  descriptions: optional(list(anything)),
+  unreadable: optional(list(anything)),
+});
+const DESCRIPTION = lenient({ agent: text, metadata: nullable(string(0, Infinity)), reads: list(text) });
+const UNREADABLE = lenient({ agent: text, node: text, problem: text, cannotRun: flag });
 
 /** Decodes a peer's request on the agents protocol. @throws HoldfastError FRAME_MALFORMED */
 export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
-  const { agents, describe, check } = readPeerObject(bytes);
-  if (!isStringArray(agents) || agents.length > MAX_AGENTS) throw malformed('expected a list of agent names');
-  return { agents, describe: describe === true, check: check === true };
+  const {
+    agents,
+    describe = false,
+    check = false,
+  } = readPeerMessage(bytes, REQUEST, 'expected a list of agent names');
+  return { agents, describe, check };
 }
 
 /** Decodes a peer's response. @throws HoldfastError FRAME_MALFORMED, also if an older version rejects the request */
 export function decodeAgentsReport(bytes: Uint8Array): AgentsReport {
-  const { node, missing, descriptions, unreadable } = readPeerObject(bytes);
-  if (typeof node !== 'string' || !isStringArray(missing)) throw malformed('not an agent report');
+  const { node, missing, descriptions, unreadable } = readPeerMessage(bytes, REPORT, 'not an agent report');
   return {
     node,
     missing,
-    ...(Array.isArray(descriptions) && { descriptions: descriptions.filter(isDescription) }),
-    ...(Array.isArray(unreadable) && { unreadable: unreadable.filter(isUnreadable) }),
+    ...(descriptions && { descriptions: knownEntries(DESCRIPTION, descriptions) }),
+    ...(unreadable && { unreadable: knownEntries(UNREADABLE, unreadable) }),
   };
-}
-
-function isUnreadable(value: unknown): value is UnreadableAgent {
-  const { agent, node, problem, cannotRun } = (value ?? {}) as Partial<UnreadableAgent>;
-  return [agent, node, problem].every((each) => typeof each === 'string') && typeof cannotRun === 'boolean';
-}
-
-function isDescription(value: unknown): value is AgentDescription {
-  if (typeof value !== 'object' || value === null) return false;
-  const { agent, metadata, reads } = value as Partial<AgentDescription>;
-  return (
-    typeof agent === 'string' && (metadata === null || typeof metadata === 'string') && isStringArray(reads)
-  );
 }

@@ -3,12 +3,15 @@ import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
 import { decodeText } from '@holdfast/formats';
 import {
+  codec,
   DEFAULT_TIMING,
   DETECTION_TIMEOUT_MS,
   HEARTBEAT_INTERVAL_MS,
   HoldfastError,
   hasPort,
+  hostOfAddress,
   isMemberName,
+  portOfAddress,
   SILENCE_TOLERANCE_MS,
   timingFor,
 } from '@holdfast/model';
@@ -104,34 +107,73 @@ export function timingOf({ heartbeatIntervalMs, detectionTimeoutMs }: MemberTimi
   return { heartbeatIntervalMs, detectionTimeoutMs };
 }
 
-const LEVELS: readonly string[] = ['debug', 'info', 'warn', 'error', 'fatal'];
-/** The names of all settings in the file. */
-export const SETTINGS: readonly string[] = [
-  'name',
-  'stateDir',
-  'socket',
-  'links',
-  'logLevel',
-  'logFile',
-  'ocfRoot',
-  'agentDirs',
-  'fenceAgentDirs',
-  'agentEnvironment',
-  'watchdog',
-  'heartbeatIntervalMs',
-  'detectionTimeoutMs',
-  'silenceToleranceMs',
-  'stopTimeoutMs',
-  'metrics',
-  'balancers',
-  'dashboard',
-  'development',
-];
-const DASHBOARD_SETTINGS: readonly string[] = ['listen', 'address', 'certificate', 'key'];
-/** The variables by which agents find their resource, their state and the cluster's commands. */
-const RESERVED_VARIABLE = /^(PATH|HA_RSCTMP|HA_SBIN_DIR|OCF_ROOT|OCF_RES\w+|HOLDFAST_\w+)$/;
+const {
+  accepts,
+  anything,
+  DecodeError,
+  flag,
+  lenient,
+  list,
+  nullable,
+  oneOf,
+  optional,
+  record,
+  scalar,
+  text,
+  where,
+} = codec;
+
+const nonEmpty = scalar<string>(
+  'must be a non-empty string',
+  (json) => typeof json === 'string' && json !== '',
+);
+const absolutePath = where(nonEmpty, isAbsolute, 'must be an absolute path');
+const anyObject = record(anything);
+const integer = ({ min, max }: { readonly min: number; readonly max: number }) =>
+  scalar<number>(
+    `must be an integer from ${min} to ${max}`,
+    (json) => typeof json === 'number' && Number.isInteger(json) && json >= min && json <= max,
+  );
+
 /** Linux limits the path of a Unix socket to 107 bytes. */
 const SOCKET_PATH_LIMIT = 107;
+
+/** The settings in the file, once the defaults have been added. Those with several forms have their own readers. */
+const FIELDS = {
+  name: where(nonEmpty, isMemberName, 'must consist of 1 to 63 letters, digits, dots, dashes or underscores'),
+  stateDir: absolutePath,
+  socket: where(
+    absolutePath,
+    (path) => Buffer.byteLength(path) <= SOCKET_PATH_LIMIT,
+    `is longer than ${SOCKET_PATH_LIMIT} bytes, the system's limit`,
+  ),
+  links: optional(anything),
+  logLevel: oneOf<LogLevel>('debug', 'info', 'warn', 'error', 'fatal'),
+  logFile: optional(absolutePath),
+  ocfRoot: absolutePath,
+  agentDirs: list(absolutePath),
+  fenceAgentDirs: list(absolutePath),
+  agentEnvironment: optional(record(text)),
+  watchdog: optional(absolutePath),
+  heartbeatIntervalMs: optional(integer(HEARTBEAT_INTERVAL_MS)),
+  detectionTimeoutMs: optional(integer(DETECTION_TIMEOUT_MS)),
+  silenceToleranceMs: optional(integer(SILENCE_TOLERANCE_MS)),
+  stopTimeoutMs: integer({ min: 0, max: 3_600_000 }),
+  metrics: optional(nonEmpty),
+  balancers: optional(nonEmpty),
+  dashboard: optional(anything),
+  development: optional(lenient({ control: optional(flag), marker: optional(nullable(text)) })),
+};
+const DASHBOARD_FIELDS = {
+  listen: nonEmpty,
+  address: optional(nonEmpty),
+  certificate: optional(absolutePath),
+  key: optional(absolutePath),
+};
+/** The names of all settings in the file. */
+export const SETTINGS: readonly string[] = Object.keys(FIELDS);
+/** The variables by which agents find their resource, their state and the cluster's commands. */
+const RESERVED_VARIABLE = /^(PATH|HA_RSCTMP|HA_SBIN_DIR|OCF_ROOT|OCF_RES\w+|HOLDFAST_\w+)$/;
 
 /** Reads and validates the file. @throws HoldfastError LOCAL_CONFIG_INVALID, naming the setting */
 export function loadLocalConfiguration(path: string): LocalConfiguration {
@@ -147,132 +189,112 @@ export function loadLocalConfiguration(path: string): LocalConfiguration {
 
 /** Parses a local configuration; `path` is used only in errors. @throws HoldfastError LOCAL_CONFIG_INVALID */
 export function parseLocalConfiguration(text: string, path: string): LocalConfiguration {
-  const fields = new FieldReader(parseObject(text, path), path);
-  for (const key of fields.keys()) {
-    if (!SETTINGS.includes(key)) fields.refuse(`unknown setting "${key}" (known: ${SETTINGS.join(', ')})`);
+  try {
+    return readSettings(JSON.parse(text));
+  } catch (error) {
+    if (error instanceof SyntaxError)
+      throw new HoldfastError('LOCAL_CONFIG_INVALID', { path, problem: `invalid JSON: ${error.message}` });
+    if (!(error instanceof DecodeError)) throw error;
+    const problem = error.path === '' ? error.problem : `"${error.path.slice(1)}" ${error.problem}`;
+    throw new HoldfastError('LOCAL_CONFIG_INVALID', { path, problem });
   }
-  const name = fields.text('name');
-  if (!isMemberName(name)) {
-    fields.refuse('"name" must consist of 1 to 63 letters, digits, dots, dashes or underscores');
-  }
-  const timing = readTiming(fields);
-  const logLevel = fields.text('logLevel', DEFAULTS.logLevel);
-  if (!LEVELS.includes(logLevel)) fields.refuse(`"logLevel" must be one of ${LEVELS.join(', ')}`);
-  const socket = fields.path('socket', DEFAULTS.socket);
-  if (Buffer.byteLength(socket) > SOCKET_PATH_LIMIT) {
-    fields.refuse(`"socket" is longer than ${SOCKET_PATH_LIMIT} bytes, the system's limit`);
-  }
+}
+
+function readSettings(json: unknown): LocalConfiguration {
+  if (!accepts(anyObject, json)) refuse('expected a JSON object');
+  const file = lenient(FIELDS).decode({ name: '', ...DEFAULTS, ...givenSettings(json, FIELDS) }, 0);
+  const { name, stateDir, socket, logLevel, ocfRoot, agentDirs, fenceAgentDirs, stopTimeoutMs } = file;
   return {
     name,
-    stateDir: fields.path('stateDir', DEFAULTS.stateDir),
+    stateDir,
     socket,
-    links: readLinks(fields),
-    logLevel: logLevel as LogLevel,
-    logFile: fields.has('logFile') ? fields.path('logFile') : null,
-    ocfRoot: fields.path('ocfRoot', DEFAULTS.ocfRoot),
-    agentDirs: fields.paths('agentDirs', DEFAULTS.agentDirs),
-    fenceAgentDirs: fields.paths('fenceAgentDirs', DEFAULTS.fenceAgentDirs),
-    agentEnvironment: readAgentEnvironment(fields),
-    watchdog: fields.has('watchdog') ? fields.path('watchdog') : null,
-    ...timing,
-    stopTimeoutMs: fields.count('stopTimeoutMs', DEFAULTS.stopTimeoutMs, 0, 3_600_000),
-    metrics: fields.has('metrics') ? readListenAddress(fields, 'metrics', METRICS_PORT) : null,
-    balancers: fields.has('balancers') ? readListenAddress(fields, 'balancers', BALANCERS_PORT) : null,
-    dashboard: fields.has('dashboard') ? readDashboard(fields) : null,
-    development: readDevelopment(fields),
+    links: readLinks(file.links),
+    logLevel,
+    logFile: file.logFile ?? null,
+    ocfRoot,
+    agentDirs,
+    fenceAgentDirs,
+    agentEnvironment: readAgentEnvironment(file.agentEnvironment),
+    watchdog: file.watchdog ?? null,
+    ...readTiming(file),
+    stopTimeoutMs,
+    metrics: file.metrics ? readListenAddress('metrics', file.metrics, METRICS_PORT) : null,
+    balancers: file.balancers ? readListenAddress('balancers', file.balancers, BALANCERS_PORT) : null,
+    dashboard: file.dashboard === undefined ? null : readDashboard(file.dashboard),
+    development: { control: file.development?.control ?? false, marker: file.development?.marker ?? null },
   };
 }
 
-function readTiming(fields: FieldReader): MemberTiming & { silenceToleranceMs: number } {
-  const count = (key: string, fallback: number, range: { readonly min: number; readonly max: number }) =>
-    fields.count(key, fallback, range.min, range.max);
+/** Refuses unknown settings, and drops those that are null, which stands for the default. */
+function givenSettings(json: object, fields: object, place = ''): object {
+  const known = Object.keys(fields);
+  const unknown = Object.keys(json).find((key) => !known.includes(key));
+  if (unknown !== undefined) refuse(`unknown setting "${unknown}"${place} (known: ${known.join(', ')})`);
+  return Object.fromEntries(Object.entries(json).filter(([, value]) => value !== null));
+}
+
+type Timing = MemberTiming & { readonly silenceToleranceMs: number };
+
+function readTiming(given: Readonly<Record<keyof Timing, number | undefined>>): Timing {
   const { heartbeatIntervalMs: usualMs, detectionTimeoutMs: defaultMs } = DEFAULT_TIMING;
-  const detectionTimeoutMs = count('detectionTimeoutMs', defaultMs, DETECTION_TIMEOUT_MS);
+  const { detectionTimeoutMs = defaultMs } = given;
   const fits = (intervalMs: number): boolean => detectionTimeoutMs >= 4 * intervalMs;
   // Keep the usual interval wherever it fits, because nodes of earlier versions with the same file use it.
   const fallbackMs = fits(usualMs) ? usualMs : timingFor(detectionTimeoutMs).heartbeatIntervalMs;
-  const heartbeatIntervalMs = count('heartbeatIntervalMs', fallbackMs, HEARTBEAT_INTERVAL_MS);
+  const initialMs = given.detectionTimeoutMs === undefined ? SILENCE_TOLERANCE_MS.initial : 0;
+  const { heartbeatIntervalMs = fallbackMs, silenceToleranceMs = initialMs } = given;
   if (!fits(heartbeatIntervalMs))
-    fields.refuse('"detectionTimeoutMs" must be at least 4 times "heartbeatIntervalMs"');
-  const isExplicit = count('detectionTimeoutMs', 0, { ...DETECTION_TIMEOUT_MS, min: 0 }) > 0;
-  const initialMs = isExplicit ? 0 : SILENCE_TOLERANCE_MS.initial;
-  const silenceToleranceMs = count('silenceToleranceMs', initialMs, SILENCE_TOLERANCE_MS);
+    refuse('"detectionTimeoutMs" must be at least 4 times "heartbeatIntervalMs"');
   return { heartbeatIntervalMs, detectionTimeoutMs, silenceToleranceMs };
 }
 
-function readAgentEnvironment(fields: FieldReader): Record<string, string> {
-  const variables = fields.value('agentEnvironment') ?? {};
-  if (!isRecord(variables)) fields.refuse('"agentEnvironment" must be an object: { "NAME": "VALUE" }');
+function readAgentEnvironment(variables: Readonly<Record<string, string>> = {}): typeof variables {
   for (const [name, value] of Object.entries(variables)) {
-    if (!/^[A-Za-z_]\w*$/.test(name) || typeof value !== 'string' || value.includes('\0'))
-      fields.refuse(`"${name}" in "agentEnvironment" must be a variable name with a string as its value`);
-    if (RESERVED_VARIABLE.test(name))
-      fields.refuse(`"agentEnvironment" cannot set ${name}: the daemon sets it`);
+    if (!/^[A-Za-z_]\w*$/.test(name) || value.includes('\0'))
+      refuse(`"${name}" in "agentEnvironment" must be a variable name with a string as its value`);
+    if (RESERVED_VARIABLE.test(name)) refuse(`"agentEnvironment" cannot set ${name}: the daemon sets it`);
   }
-  return variables as Record<string, string>;
+  return variables;
 }
 
-function readLinks(fields: FieldReader): LinkSettings[] {
-  const links = fields.value('links');
-  if (!Array.isArray(links) || links.length === 0 || links.length > 8) {
-    fields.refuse('"links" must be a list of 1 to 8 links, each { "listen": "ADDRESS:PORT" }');
-  }
-  return links.map((link: unknown, index) => {
-    const record: Readonly<Record<string, unknown>> =
-      typeof link === 'string' ? { listen: link } : isRecord(link) ? link : {};
-    const { listen, advertise = listen } = record;
-    if (typeof listen !== 'string') fields.refuse(`link ${index} requires "listen": "ADDRESS:PORT"`);
-    if (typeof advertise !== 'string') fields.refuse(`"advertise" of link ${index} must be "HOST:PORT"`);
+function readLinks(links: unknown): LinkSettings[] {
+  if (!accepts(list(anything, 8), links) || links.length === 0)
+    refuse('"links" must be a list of 1 to 8 links, each { "listen": "ADDRESS:PORT" }');
+  return links.map((link, index) => {
+    const { listen, advertise = listen } = accepts(anyObject, link) ? link : { listen: link };
+    if (!accepts(text, listen)) refuse(`link ${index} requires "listen": "ADDRESS:PORT"`);
+    if (!accepts(text, advertise)) refuse(`"advertise" of link ${index} must be "HOST:PORT"`);
     const full = withPort(listen);
-    if (!isIP(hostOf(full)))
-      fields.refuse(`"listen" of link ${index} must be an IP address, not a host name`);
+    if (!isIP(hostOfAddress(full)))
+      refuse(`"listen" of link ${index} must be an IP address, not a host name`);
     return { listen: full, advertise: withPort(advertise) };
   });
 }
 
-function readDashboard(fields: FieldReader): DashboardSettings {
-  const value = fields.value('dashboard');
-  const record = typeof value === 'string' ? { listen: value } : value;
-  if (!isRecord(record)) fields.refuse('"dashboard" must be "ADDRESS:PORT", or an object with "listen"');
-  const own = fields.inside(record);
-  const unknown = own.keys().find((key) => !DASHBOARD_SETTINGS.includes(key));
-  if (unknown !== undefined)
-    fields.refuse(`unknown setting "${unknown}" in "dashboard" (known: ${DASHBOARD_SETTINGS.join(', ')})`);
-  const listen = readListenAddress(own, 'listen', DASHBOARD_PORT, 'dashboard');
-  const at = `${isIP(listen.host) === 6 ? `[${listen.host}]` : listen.host}:${listen.port}`;
-  if (own.has('certificate') !== own.has('key'))
-    fields.refuse('"dashboard" requires both "certificate" and "key", or neither');
-  const address = own.has('address') ? withPort(own.text('address'), listen.port) : at;
+function readDashboard(value: unknown): DashboardSettings {
+  const json = typeof value === 'string' ? { listen: value } : value;
+  if (!accepts(anyObject, json)) refuse('"dashboard" must be "ADDRESS:PORT", or an object with "listen"');
+  const dashboard = givenSettings(json, DASHBOARD_FIELDS, ' in "dashboard"');
+  const own = lenient({ dashboard: lenient(DASHBOARD_FIELDS) }).decode({ dashboard }, 0).dashboard;
+  const { certificate, key } = own;
+  const listen = readListenAddress('dashboard', own.listen, DASHBOARD_PORT);
+  if ((certificate === undefined) !== (key === undefined))
+    refuse('"dashboard" requires both "certificate" and "key", or neither');
+  const address = withPort(own.address ?? listen.host, listen.port);
   if (!isHostAndPort(address))
-    fields.refuse('"address" of "dashboard" must be "HOST:PORT", as it appears after https:// in the URL');
-  return {
-    listen,
-    address,
-    certificate: own.has('key') ? { certificate: own.path('certificate'), key: own.path('key') } : null,
-  };
+    refuse('"address" of "dashboard" must be "HOST:PORT", as it appears after https:// in the URL');
+  return { listen, address, certificate: certificate && key ? { certificate, key } : null };
 }
 
-function readListenAddress(
-  fields: FieldReader,
-  key: string,
-  defaultPort: number,
-  named = key,
-): ListenAddress {
-  const full = withPort(fields.text(key), defaultPort);
-  const host = hostOf(full);
-  const port = Number(full.slice(full.lastIndexOf(':') + 1));
+function readListenAddress(setting: string, address: string, defaultPort: number): ListenAddress {
+  const full = withPort(address, defaultPort);
+  const [host, port] = [hostOfAddress(full), portOfAddress(full)];
   if (isIP(host) && port > 0 && port < 65_536) return { host, port };
-  return fields.refuse(`"${named}" must be "ADDRESS:PORT" with an IP address of this host`);
+  return refuse(`"${setting}" must be "ADDRESS:PORT" with an IP address of this host`);
 }
 
-function readDevelopment(fields: FieldReader): DevelopmentSettings {
-  if (!fields.has('development')) return { control: false, marker: null };
-  const value = fields.value('development');
-  if (!isRecord(value)) fields.refuse('"development" must be an object');
-  const { control = false, marker = null } = value;
-  if (typeof control !== 'boolean') fields.refuse('"development.control" must be true or false');
-  if (marker !== null && typeof marker !== 'string') fields.refuse('"development.marker" must be a string');
-  return { control, marker };
+function refuse(problem: string): never {
+  throw new DecodeError(problem);
 }
 
 function withPort(address: string, fallback = DEFAULT_PORT): string {
@@ -280,89 +302,7 @@ function withPort(address: string, fallback = DEFAULT_PORT): string {
   return hasPort(address) ? address : `${address}:${fallback}`;
 }
 
-/** Returns the host part of `host:port`, without the brackets of an IPv6 address. */
-export function hostOf(address: string): string {
-  return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
-}
-
 /** Returns whether a value is exactly `host:port`, with an IPv6 address in brackets. */
 export function isHostAndPort(value: unknown): value is string {
   return typeof value === 'string' && /^(?:\[[0-9a-f:.]+\]|[\w.-]{1,253}):\d{1,5}$/i.test(value);
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function parseObject(text: string, path: string): Readonly<Record<string, unknown>> {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    throw new HoldfastError('LOCAL_CONFIG_INVALID', {
-      path,
-      problem: `invalid JSON: ${(error as Error).message}`,
-    });
-  }
-  if (!isRecord(value))
-    throw new HoldfastError('LOCAL_CONFIG_INVALID', { path, problem: 'expected a JSON object' });
-  return value;
-}
-
-class FieldReader {
-  readonly #record: Readonly<Record<string, unknown>>;
-  readonly #path: string;
-
-  constructor(record: Readonly<Record<string, unknown>>, path: string) {
-    this.#record = record;
-    this.#path = path;
-  }
-
-  inside(record: Readonly<Record<string, unknown>>): FieldReader {
-    return new FieldReader(record, this.#path);
-  }
-
-  keys(): string[] {
-    return Object.keys(this.#record);
-  }
-
-  has(key: string): boolean {
-    return this.#record[key] !== undefined && this.#record[key] !== null;
-  }
-
-  value(key: string): unknown {
-    return this.#record[key];
-  }
-
-  refuse(problem: string): never {
-    throw new HoldfastError('LOCAL_CONFIG_INVALID', { path: this.#path, problem });
-  }
-
-  text(key: string, fallback?: string): string {
-    const value = this.#record[key] ?? fallback;
-    if (typeof value !== 'string' || value === '') this.refuse(`"${key}" must be a non-empty string`);
-    return value;
-  }
-
-  path(key: string, fallback?: string): string {
-    const value = this.text(key, fallback);
-    if (!isAbsolute(value)) this.refuse(`"${key}" must be an absolute path`);
-    return value;
-  }
-
-  paths(key: string, fallback: readonly string[]): readonly string[] {
-    const value = this.#record[key] ?? fallback;
-    if (!Array.isArray(value) || !value.every((item) => typeof item === 'string' && isAbsolute(item))) {
-      this.refuse(`"${key}" must be a list of absolute paths`);
-    }
-    return value as readonly string[];
-  }
-
-  count(key: string, fallback: number, least: number, most: number): number {
-    const value = this.#record[key] ?? fallback;
-    if (typeof value !== 'number' || !Number.isInteger(value) || value < least || value > most) {
-      this.refuse(`"${key}" must be an integer from ${least} to ${most}`);
-    }
-    return value;
-  }
 }

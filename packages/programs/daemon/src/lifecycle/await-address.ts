@@ -1,11 +1,7 @@
 import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
-import { HoldfastError } from '@holdfast/model';
-import {
-  DEFAULT_CONFIGURATION_PATH,
-  hostOf,
-  type LinkSettings,
-} from '../configuration/local-configuration.ts';
+import { HoldfastError, hostOfAddress, portOfAddress } from '@holdfast/model';
+import { DEFAULT_CONFIGURATION_PATH, type LinkSettings } from '../configuration/local-configuration.ts';
 
 /**
  * How long startup waits for an address, which a slow switch, DHCP or a VPN can delay. After this time the daemon
@@ -61,7 +57,8 @@ function tryListen(listen: string): Promise<NodeJS.ErrnoException | undefined> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', resolve);
-    const port = Number(listen.slice(listen.lastIndexOf(':') + 1));
-    server.listen({ host: hostOf(listen), port }, () => server.close(() => resolve(undefined)));
+    server.listen({ host: hostOfAddress(listen), port: portOfAddress(listen) }, () =>
+      server.close(() => resolve(undefined)),
+    );
   });
 }

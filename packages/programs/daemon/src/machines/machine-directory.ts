@@ -1,8 +1,8 @@
-import { UNIT_RISK_KINDS, type UnitRisk } from '@holdfast/model';
-import type { MachineFacts, MachineReport, MachinesReport, MemberTiming } from '@holdfast/protocol';
+import { codec, UNIT_RISK_KINDS } from '@holdfast/model';
+import type { MachineFacts, MachineReport, MachinesReport } from '@holdfast/protocol';
 import { isHostAndPort } from '../configuration/local-configuration.ts';
 import { encodeJson } from '../join/join-requests.ts';
-import { isStringArray, malformed, readPeerObject } from '../member/peer-json.ts';
+import { knownEntries, readPeerMessage } from '../member/peer-json.ts';
 import { readSecretsReport } from '../secrets/check-secrets.ts';
 import { platformNamed } from './platform.ts';
 import { redisRiskIn } from './redis-persistence.ts';
@@ -27,7 +27,57 @@ export interface MachineDirectoryOptions {
   readonly queryPeer: (member: string, bytes: Uint8Array, inspects: boolean) => Promise<Uint8Array>;
 }
 
+const {
+  accepts,
+  anything,
+  flag,
+  lenient,
+  list,
+  nullable,
+  number,
+  oneOf,
+  optional,
+  scalar,
+  string,
+  text,
+  where,
+} = codec;
+
 const MAX_AGENTS = 1000;
+const QUERY = lenient({ agents: list(text, MAX_AGENTS), secrets: optional(flag), inspect: optional(text) });
+const FACTS = lenient({
+  node: text,
+  version: text,
+  wallMs: number,
+  missing: list(text),
+  watchdog: nullable(lenient({ device: text, present: flag })),
+  firewall: optional(anything),
+  platform: optional(lenient({ name: text })),
+  secrets: optional(anything),
+  addresses: optional(list(anything)),
+  unitRisks: optional(list(anything)),
+  redisRisks: optional(list(anything)),
+});
+const ADDRESS = lenient({
+  cidr: where(text, (cidr) => /^(\d{1,3}\.){3}\d{1,3}\/\d{1,2}$/.test(cidr)),
+  isLink: flag,
+});
+const UNIT_RISK = lenient({ agent: text, kind: oneOf(...UNIT_RISK_KINDS), unit: text });
+const hostAndPort = scalar<string>('must be HOST:PORT', isHostAndPort);
+/** Facts that are left out if they do not have their shape. */
+const DETAILS: { readonly [K in keyof MachineFacts]?: codec.Codec<MachineFacts[K]> } = {
+  // The address ends up in the head of a dashboard page, so it must be strictly `host:port`.
+  dashboard: hostAndPort,
+  timing: lenient({ heartbeatIntervalMs: number, detectionTimeoutMs: number }),
+  uptime: lenient({ hostMs: number, daemonMs: number }),
+  selinux: lenient({ domain: text, isEnforcing: flag }),
+  noLargePacketsTo: list(text),
+  noDatagramsFrom: list(text),
+  unrecordedAddresses: list(hostAndPort),
+  enabled: list(text),
+  lossyLinks: list(lenient({ peer: text, link: number })),
+  data: string(0, Infinity),
+};
 
 /** Collects host information from all nodes, for `holdfast cluster check`. */
 export class MachineDirectory {
@@ -39,14 +89,12 @@ export class MachineDirectory {
 
   /** Handles a peer's request for this host's information. @throws HoldfastError FRAME_MALFORMED */
   async handleRequest(bytes: Uint8Array): Promise<Uint8Array> {
-    const { agents, secrets, inspect } = readPeerObject(bytes);
-    if (!isStringArray(agents) || agents.length > MAX_AGENTS)
-      throw malformed('expected a list of agent names');
+    const { agents, secrets, inspect } = readPeerMessage(bytes, QUERY, 'expected a list of agent names');
     return encodeJson(
       await this.#ofThisHost({
         agents,
         secrets: secrets === true,
-        ...(typeof inspect === 'string' && { inspect }),
+        ...(inspect !== undefined && { inspect }),
       }),
     );
   }
@@ -97,69 +145,25 @@ export class MachineDirectory {
 
 /** Decodes host information. @throws HoldfastError FRAME_MALFORMED, also for version 0.1.0 */
 function readFacts(bytes: Uint8Array): MachineFacts {
-  const { node, version, wallMs, missing, watchdog, firewall, dashboard, timing, ...more } =
-    readPeerObject(bytes);
-  const secrets = readSecretsReport(more.secrets);
-  if (typeof node !== 'string' || typeof version !== 'string' || typeof wallMs !== 'number')
-    throw malformed('not a host information report');
-  const { device, present } = (watchdog ?? {}) as Partial<NonNullable<MachineFacts['watchdog']>>;
+  const facts = readPeerMessage(bytes, FACTS, 'not a host information report');
+  const { node, version, wallMs, missing, watchdog, firewall, addresses, unitRisks, redisRisks } = facts;
+  const secrets = readSecretsReport(facts.secrets);
+  const details = Object.entries(DETAILS).flatMap(([name, shape]) => {
+    const value: unknown = Reflect.get(facts, name);
+    return accepts<unknown>(shape, value) ? [[name, value] as const] : [];
+  });
   return {
     node,
     version,
     wallMs,
-    missing: isStringArray(missing) ? missing : [],
-    watchdog: typeof device === 'string' ? { device, present: present === true } : null,
+    missing,
+    watchdog,
     firewall: firewall === 'firewalld' || firewall === 'ufw' ? firewall : null,
-    // The address ends up in the head of a dashboard page, so it must be strictly `host:port`.
-    ...(isHostAndPort(dashboard) ? { dashboard } : {}),
-    ...timingIn(timing),
-    ...platformNamed((more.platform as MachineFacts['platform'])?.name),
-    ...uptimeIn(more.uptime),
-    ...selinuxIn(more.selinux),
-    ...(Array.isArray(more.addresses) && { addresses: more.addresses.flatMap(addressIn) }),
-    ...(isStringArray(more.noLargePacketsTo) && { noLargePacketsTo: more.noLargePacketsTo }),
-    ...(isStringArray(more.noDatagramsFrom) && { noDatagramsFrom: more.noDatagramsFrom }),
-    ...(isStringArray(more.unrecordedAddresses) &&
-      more.unrecordedAddresses.every(isHostAndPort) && { unrecordedAddresses: more.unrecordedAddresses }),
-    ...(isStringArray(more.enabled) && { enabled: more.enabled }),
-    ...(Array.isArray(more.unitRisks) && { unitRisks: more.unitRisks.flatMap(unitRiskIn) }),
-    ...(Array.isArray(more.redisRisks) && { redisRisks: more.redisRisks.flatMap(redisRiskIn) }),
-    ...(Array.isArray(more.lossyLinks) && { lossyLinks: more.lossyLinks.flatMap(linkIn) }),
+    ...Object.fromEntries(details),
+    ...platformNamed(facts.platform?.name),
+    ...(addresses && { addresses: knownEntries(ADDRESS, addresses) }),
+    ...(unitRisks && { unitRisks: knownEntries(UNIT_RISK, unitRisks) }),
+    ...(redisRisks && { redisRisks: redisRisks.flatMap(redisRiskIn) }),
     ...(secrets && { secrets }),
-    ...(typeof more.data === 'string' && { data: more.data }),
   };
-}
-
-function uptimeIn(value: unknown): Pick<MachineFacts, 'uptime'> {
-  const { hostMs, daemonMs } = (value ?? {}) as Record<string, unknown>;
-  return typeof hostMs === 'number' && typeof daemonMs === 'number' ? { uptime: { hostMs, daemonMs } } : {};
-}
-
-function selinuxIn(value: unknown): Pick<MachineFacts, 'selinux'> {
-  const { domain, isEnforcing } = (value ?? {}) as Record<string, unknown>;
-  return typeof domain === 'string' ? { selinux: { domain, isEnforcing: isEnforcing === true } } : {};
-}
-
-function unitRiskIn(value: unknown): UnitRisk[] {
-  const { agent, kind, unit } = (value ?? {}) as Record<string, unknown>;
-  const known = UNIT_RISK_KINDS.find((each) => each === kind);
-  return known && typeof agent === 'string' && typeof unit === 'string' ? [{ agent, kind: known, unit }] : [];
-}
-
-function linkIn(value: unknown): NonNullable<MachineFacts['lossyLinks']> {
-  const { peer, link } = (value ?? {}) as Record<string, unknown>;
-  return typeof peer === 'string' && typeof link === 'number' ? [{ peer, link }] : [];
-}
-
-function addressIn(value: unknown): NonNullable<MachineFacts['addresses']> {
-  const { cidr, isLink } = (value ?? {}) as Record<string, unknown>;
-  const isCidr = typeof cidr === 'string' && /^(\d{1,3}\.){3}\d{1,3}\/\d{1,2}$/.test(cidr);
-  return isCidr ? [{ cidr, isLink: isLink === true }] : [];
-}
-
-/** Reads a node's failure detector timing, which is absent up to feature level 2. */
-function timingIn(value: unknown): Pick<MachineFacts, 'timing'> {
-  const { heartbeatIntervalMs, detectionTimeoutMs } = (value ?? {}) as Partial<MemberTiming>;
-  if (typeof heartbeatIntervalMs !== 'number' || typeof detectionTimeoutMs !== 'number') return {};
-  return { timing: { heartbeatIntervalMs, detectionTimeoutMs } };
 }

@@ -1,20 +1,24 @@
-import { HoldfastError } from '@holdfast/model';
+import { codec, HoldfastError } from '@holdfast/model';
 
-/** Parses a JSON object received from a peer. @throws HoldfastError FRAME_MALFORMED */
-export function readPeerObject(bytes: Uint8Array): Readonly<Record<string, unknown>> {
+/**
+ * Parses a message of a peer.
+ * @param problem describes a message that does not have the shape
+ * @throws HoldfastError FRAME_MALFORMED
+ */
+export function readPeerMessage<T>(bytes: Uint8Array, shape: codec.Codec<T>, problem: string): T {
   try {
-    const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
-    if (typeof value === 'object' && value !== null) return value as Readonly<Record<string, unknown>>;
+    return shape.decode(JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)), 0);
   } catch {
-    // Invalid JSON is reported below, like any other value that is not an object.
+    throw new HoldfastError('FRAME_MALFORMED', { problem });
   }
-  throw malformed('not a JSON object');
 }
 
-export function isStringArray(value: unknown): value is string[] {
-  return Array.isArray(value) && value.every((each) => typeof each === 'string');
+/** Parses a JSON object whose fields the caller validates. @throws HoldfastError FRAME_MALFORMED */
+export function readPeerObject(bytes: Uint8Array): Readonly<Record<string, unknown>> {
+  return readPeerMessage(bytes, codec.record(codec.anything), 'not a JSON object');
 }
 
-export function malformed(problem: string): HoldfastError {
-  return new HoldfastError('FRAME_MALFORMED', { problem });
+/** Returns the entries that have the shape. A newer peer may send kinds that this version does not know. */
+export function knownEntries<T>(shape: codec.Codec<T>, entries: readonly unknown[]): T[] {
+  return entries.filter((each) => codec.accepts(shape, each));
 }

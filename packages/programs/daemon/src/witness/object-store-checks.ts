@@ -1,7 +1,13 @@
+import { codec } from '@holdfast/model';
 import type { StoreTrial, StoreTrialRequest, StoreTrialsReport } from '@holdfast/protocol';
 import { encodeJson } from '../join/join-requests.ts';
-import { malformed, readPeerObject } from '../member/peer-json.ts';
+import { readPeerMessage } from '../member/peer-json.ts';
 import { ObjectStore } from './object-store.ts';
+
+const { lenient, nullable, number, optional, text } = codec;
+
+const REQUEST = lenient({ store: text, keyId: optional(text), secret: optional(text) });
+const RESULT = lenient({ problem: nullable(text), tookMs: number });
 
 export interface ObjectStoreChecksOptions {
   readonly self: string;
@@ -21,9 +27,8 @@ export class ObjectStoreChecks {
 
   /** Handles a peer's request to test an object store from this node. @throws HoldfastError FRAME_MALFORMED */
   async handleRequest(bytes: Uint8Array): Promise<Uint8Array> {
-    const { store, keyId, secret } = readPeerObject(bytes);
-    if (typeof store !== 'string') throw malformed('no object store is specified');
-    const key = typeof keyId === 'string' && typeof secret === 'string' ? { keyId, secret } : {};
+    const { store, keyId, secret } = readPeerMessage(bytes, REQUEST, 'no object store is specified');
+    const key = keyId !== undefined && secret !== undefined ? { keyId, secret } : {};
     return encodeJson(await this.#checkLocally({ store, ...key }));
   }
 
@@ -59,8 +64,6 @@ export class ObjectStoreChecks {
 
 /** Decodes a voter's test result. @throws HoldfastError FRAME_MALFORMED, also for versions before 0.9.0 */
 function readCheckResult(node: string, bytes: Uint8Array): StoreTrial {
-  const { problem, tookMs } = readPeerObject(bytes);
-  if ((problem !== null && typeof problem !== 'string') || typeof tookMs !== 'number')
-    throw malformed('not an object store test result');
+  const { problem, tookMs } = readPeerMessage(bytes, RESULT, 'not an object store test result');
   return { node, problem, tookMs };
 }

@@ -29,6 +29,11 @@ export function hostOfAddress(address: string): string {
   return withoutPort(address).replace(/^\[(.*)\]$/, '$1');
 }
 
+/** Returns the port of `HOST:PORT` or `[IPV6]:PORT`. */
+export function portOfAddress(address: string): number {
+  return Number(address.slice(address.lastIndexOf(':') + 1));
+}
+
 /** Returns the network of an IPv4 address in CIDR notation, such as `192.0.2.0/24` for `192.0.2.7/24`. */
 export function ipv4Network(cidr: string): string {
   const [address = '', length = '32'] = cidr.split('/');
