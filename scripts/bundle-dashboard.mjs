@@ -1,8 +1,9 @@
 // Bundles the dashboard's browser code and the server that serves it from memory.
-import { copyFileSync, cpSync, mkdirSync, rmSync } from 'node:fs';
+import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { lazyBuiltins } from './lazy-builtins.mjs';
+import { renderManualPage } from './manual-page.mjs';
 import { ROOT } from './setup.mjs';
 
 const SOURCES = join(ROOT, 'packages/programs/dashboard/src');
@@ -50,6 +51,10 @@ export async function bundleDashboard() {
   for (const file of ['page.html', 'icon.svg'])
     copyFileSync(join(SOURCES, 'page', file), join(BUNDLE, 'page', file));
   // The server has its own copy of the runbooks, because many hosts are set up not to install documentation.
-  for (const path of ['runbooks', 'troubleshooting.md'])
-    cpSync(join(ROOT, 'docs', path), join(BUNDLE, 'manual', path), { recursive: true });
+  const pages = globSync(['runbooks/*.md', 'troubleshooting.md'], { cwd: join(ROOT, 'docs') });
+  mkdirSync(join(BUNDLE, 'manual/runbooks'), { recursive: true });
+  for (const page of pages) {
+    const html = renderManualPage(readFileSync(join(ROOT, 'docs', page), 'utf8'), page, pages);
+    writeFileSync(join(BUNDLE, 'manual', `${page}.html`), html);
+  }
 }

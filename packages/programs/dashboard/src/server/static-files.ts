@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import { renderManualPage } from './manual-page.ts';
 
 /** A static file of the dashboard, with its content type and ETag. */
 export interface StaticFile {
@@ -25,12 +24,10 @@ export function readStaticFiles(directory: URL): ReadonlyMap<string, StaticFile>
   for (const [path, [file, type]] of Object.entries(FILES))
     files.set(path, staticFile(type, readFileSync(new URL(file, directory))));
   const manual = new URL('../manual/', directory);
-  const pages = readdirSync(manual, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith('.md'),
-  );
-  for (const page of pages) {
-    const html = renderManualPage(readFileSync(new URL(page, manual), 'utf8'), page, pages);
-    files.set(`/manual/${page}`, staticFile('text/html; charset=utf-8', Buffer.from(html)));
+  for (const file of readdirSync(manual, { recursive: true, encoding: 'utf8' })) {
+    if (!file.endsWith('.html')) continue;
+    const page = staticFile('text/html; charset=utf-8', readFileSync(new URL(file, manual)));
+    files.set(`/manual/${file.replace(/\.html$/, '')}`, page);
   }
   return files;
 }

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { RUNBOOKS } from '@holdfast/health';
 import { expect, it } from 'vitest';
-import { renderManualPage } from '../../src/server/manual-page.ts';
+import { renderManualPage } from '../../scripts/manual-page.mjs';
 
-const DOCS = new URL('../../../../../docs/', import.meta.url);
+const DOCS = new URL('../../docs/', import.meta.url);
 
 it.each([...new Set(Object.values(RUNBOOKS))])('renders %s, and leaves no Markdown', (target) => {
-  // The build copies only these.
+  // The build renders only these.
   expect(target).toMatch(/^(runbooks\/|troubleshooting\.md)/);
   const [page = '', anchor] = target.split('#');
   const html = renderManualPage(readFileSync(new URL(page, DOCS), 'utf8'), page, [page]);
@@ -17,6 +17,6 @@ it.each([...new Set(Object.values(RUNBOOKS))])('renders %s, and leaves no Markdo
 it('escapes text, and links only to pages that it serves', () => {
   const html = renderManualPage('<i> `<u>` [a](b.md#c) [d](../e.md)', 'runbooks/a.md', ['runbooks/b.md']);
   expect(html).toContain(
-    '<p>&#60;i&#62; <code>&#60;u&#62;</code> <a href="b.md#c">a</a> d <span class="quiet">(e.md)</span></p>',
+    '<p>&#60;i&#62; <code>&lt;u&gt;</code> <a href="b.md#c">a</a> d <span class="quiet">(e.md)</span></p>',
   );
 });
