@@ -1,5 +1,6 @@
 import {
   type CopyReport,
+  formatAge,
   formatTable,
   isStaleReport,
   obstacleText,
@@ -10,7 +11,6 @@ import {
   replicaProblem,
   replicaWarnings,
 } from '@holdfast/model';
-import { formatAge } from '../status/format-status.ts';
 import type { Paint } from '../status/terminal-colours.ts';
 import type { DatabaseView } from './read-databases.ts';
 

@@ -1,5 +1,5 @@
 import { type ControlClient, isUnheard, type StatusReport } from '@holdfast/client';
-import { formatAge } from '../status/format-status.ts';
+import { formatAge } from '@holdfast/model';
 
 /** Says that an answer comes from one node's copy, which no leader has confirmed. `--json` prints it as `stale`. */
 export interface Staleness {

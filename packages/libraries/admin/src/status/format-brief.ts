@@ -12,8 +12,8 @@ import {
   ticketStateText,
 } from '@holdfast/client';
 import { commandOf, explanationOf, proseOf } from '@holdfast/health';
+import { formatAge } from '@holdfast/model';
 import { nodeNames } from './fold-nodes.ts';
-import { formatAge } from './format-status.ts';
 import { instancesOf } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
 import { wrapText } from './wrap-text.ts';

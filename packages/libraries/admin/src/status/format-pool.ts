@@ -1,12 +1,12 @@
 import {
   type ClusterInformation,
+  formatAge,
   formatTable,
   type PoolState,
   poolStateFromText,
   poolStateName,
   privateAttribute,
 } from '@holdfast/model';
-import { formatAge } from './format-status.ts';
 import type { Paint } from './terminal-colours.ts';
 
 /** A server pool as reported by the load balancer on one node. */

@@ -8,7 +8,7 @@ import {
   ticketStateText,
 } from '@holdfast/client';
 import { disabledFenceDevices, retryAfter } from '@holdfast/health';
-import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
+import { escapeControlCharactersDeep, formatAge, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { foldNodes } from './fold-nodes.ts';
 import { formatLinks } from './format-links.ts';
 import { formatResources } from './format-resources.ts';
@@ -233,12 +233,4 @@ function formatFence(fence: FenceReport, { paint, nowMs }: StatusFormat): string
 
 function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
-}
-
-/** Formats a duration in the largest fitting unit. */
-export function formatAge(spanMs: number): string {
-  const seconds = Math.max(0, Math.round(spanMs / 1000));
-  if (seconds < 120) return `${seconds} s`;
-  if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
-  return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
 }

@@ -1,7 +1,8 @@
 import type { StatusReport } from '@holdfast/client';
+import { formatAge } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { formatByNode } from '../../src/status/format-by-node.ts';
-import { formatAge, formatStatus } from '../../src/status/format-status.ts';
+import { formatStatus } from '../../src/status/format-status.ts';
 import { paint } from '../../src/status/terminal-colours.ts';
 
 const node = { peerId: 'p', voter: true, witness: false, incarnation: 1, standby: false, maintenance: false };

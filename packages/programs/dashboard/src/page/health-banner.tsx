@@ -1,6 +1,7 @@
+import { formatAge } from '@holdfast/model';
 import { freshnessOf } from './data-freshness.ts';
 import type { LiveCluster, LiveState } from './live-cluster.ts';
-import { clockText, spanText, useNow } from './time.tsx';
+import { clockText, useNow } from './time.tsx';
 
 export interface HealthBannerProps {
   readonly state: LiveState;
@@ -69,7 +70,7 @@ export function Freshness({ state }: { readonly state: LiveState }) {
   const isLive = freshnessOf(state, now) !== 'lost';
   return (
     <span class={isLive ? 'live' : 'live lost'}>
-      {isLive ? `live from ${view.answeredBy}` : `last updated ${spanText(now - heardMs)} ago`}
+      {isLive ? `live from ${view.answeredBy}` : `last updated ${formatAge(now - heardMs)} ago`}
     </span>
   );
 }

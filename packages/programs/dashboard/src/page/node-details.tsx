@@ -1,10 +1,11 @@
+import { formatAge } from '@holdfast/model';
 import type { MemberView } from '../view/cluster-view.ts';
 import type { NodeDetails } from '../view/node-details.ts';
 import { LinkList } from './links.tsx';
 import type { ResourceSectionsProps } from './resource-details.tsx';
 import { useShortened } from './shortened.tsx';
 import { FencingList } from './side-panels.tsx';
-import { spanText, useNow } from './time.tsx';
+import { useNow } from './time.tsx';
 import { useResponse } from './use-response.ts';
 
 const REFRESH_MS = 60_000;
@@ -33,7 +34,7 @@ export function NodeSections({ member, view, cluster, onChoose }: NodeProps) {
           <dt>Uptime</dt>
           <dd>
             {host?.uptime
-              ? `host ${spanText(host.uptime.hostMs)}, daemon ${spanText(host.uptime.daemonMs)}`
+              ? `host ${formatAge(host.uptime.hostMs)}, daemon ${formatAge(host.uptime.daemonMs)}`
               : absent}
           </dd>
         </dl>

@@ -1,13 +1,6 @@
+import { formatAge } from '@holdfast/model';
 import { useEffect, useState } from 'preact/hooks';
 import { withPlainWording } from './wording.ts';
-
-/** Formats a duration in the largest fitting unit. */
-export function spanText(ms: number): string {
-  const seconds = Math.max(0, Math.round(ms / 1000));
-  if (seconds < 100) return `${seconds} s`;
-  if (seconds < 6000) return `${Math.round(seconds / 60)} min`;
-  return seconds < 170_000 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
-}
 
 /** Formats a local time of day, with the date if it is 20 hours old or more. */
 export function clockText(atMs: number): string {
@@ -40,7 +33,7 @@ export function When({ atMs, word }: { readonly atMs: number; readonly word?: st
   const now = useNow(5_000);
   return (
     <time dateTime={new Date(atMs).toISOString()}>
-      {word} {clockText(atMs)} <span class="quiet">({spanText(now - atMs)})</span>
+      {word} {clockText(atMs)} <span class="quiet">({formatAge(now - atMs)})</span>
     </time>
   );
 }

@@ -1,10 +1,11 @@
+import { formatAge } from '@holdfast/model';
 import { useState } from 'preact/hooks';
 import type { PeriodView, Span, TimelineView } from '../view/cluster-view.ts';
 import { Acknowledged } from './acknowledgement.tsx';
 import type { Subject } from './available-actions.ts';
 import { IncidentLinks } from './incident-links.tsx';
 import { useShortened } from './shortened.tsx';
-import { clockText, plainText, spanText } from './time.tsx';
+import { clockText, plainText } from './time.tsx';
 
 const PERIODS = {
   outage: { label: 'Outage', axis: undefined },
@@ -96,7 +97,7 @@ function Period({ period, axis, isQuorate, onChoose }: PeriodProps) {
           </button>,
           <Lane key={`${resource} lane`} period={period} spans={outages} />,
           <span key={`${resource} total`} title="Total downtime">
-            {spanText(totalMs)}
+            {formatAge(totalMs)}
           </span>,
         ])}
         <p class="axis">
@@ -155,9 +156,9 @@ function Lane({ period, spans }: LaneProps) {
 }
 
 function axisOf({ sinceMs, untilMs }: Span): string[] {
-  return [`${spanText(untilMs - sinceMs)} ago`, spanText((untilMs - sinceMs) / 2), 'now'];
+  return [`${formatAge(untilMs - sinceMs)} ago`, formatAge((untilMs - sinceMs) / 2), 'now'];
 }
 
 function periodText({ sinceMs, untilMs }: Span): string {
-  return `${clockText(sinceMs)}, for ${spanText(untilMs - sinceMs)}`;
+  return `${clockText(sinceMs)}, for ${formatAge(untilMs - sinceMs)}`;
 }

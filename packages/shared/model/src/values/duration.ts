@@ -77,3 +77,11 @@ export function formatDuration(ms: number): string {
   if (ms > 0 && ms % 3_600_000 === 0) return `${ms / 3_600_000}h`;
   return ms > 0 && ms % 60_000 === 0 ? `${ms / 60_000}min` : `${ms / 1000}s`;
 }
+
+/** Formats a duration in the largest fitting unit. */
+export function formatAge(spanMs: number): string {
+  const seconds = Math.max(0, Math.round(spanMs / 1000));
+  if (seconds < 120) return `${seconds} s`;
+  if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
+  return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
+}
