@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   AgentError,
   defineFenceAgent,
@@ -82,7 +83,7 @@ export const fenceDev = defineFenceAgent({
       for (const signal of ['SIGSTOP', 'SIGKILL'] as const) send(living, signal);
       if (performance.now() > endMs)
         throw new AgentError(`processes of ${node} are still running: ${[...living].join(' ')}`);
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
     clearAgentState(join(context.parameters.directory, fill(context.parameters.agent_state, node)));
   },

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { SupervisedProcess } from '@holdfast/agent-sdk';
 import { type PoolServer, serverKey } from '@holdfast/model';
 import { runTool } from '../../shared/processes/run-tool.ts';
@@ -134,7 +135,7 @@ export class HaproxyBalancer implements Balancer {
         this.#refused = { mark, error, untilMs: performance.now() + RETRY_MS };
         throw error;
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
   }
 

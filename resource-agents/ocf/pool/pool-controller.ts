@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { PoolServerState, PoolState } from '@holdfast/agent-sdk';
 import { formatEndpoint, healthCheckPort, type PoolServer, serverKey } from '@holdfast/model';
 import type { PoolRegistry } from '../../shared/pool/pool-registry.ts';
@@ -68,8 +69,7 @@ export class PoolController {
       const isServed = [...checks.keys()].some(({ health }) => health?.up);
       return performance.now() - sinceMs < (isServed ? FIRST_CHECKS_MS : FIRST_SERVER_MS);
     };
-    while ([...checks.keys()].some(({ health }) => !health) && mayWait())
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    while ([...checks.keys()].some(({ health }) => !health) && mayWait()) await sleep(POLL_MS);
     await this.#apply();
     for (const [each, check] of checks) {
       if (each.health) this.#scheduleCheck(each, this.#settings.intervalMs);

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '@holdfast/client';
 import { HoldfastError, isFenceAgent } from '@holdfast/model';
 import { type DevCluster, type DevClusterOptions, startDevCluster } from './dev-cluster.ts';
@@ -88,7 +89,7 @@ async function killAndWatch(
     () => recorder.timeline.rejoined,
   );
   // The killed node is running again, so wait briefly for a duplicate instance to appear.
-  await new Promise((resolve) => setTimeout(resolve, 1_000));
+  await sleep(1_000);
   stop.abort();
   await watching;
   const old = poller.samples.filter((sample) => sample.identity?.startId === oldStartId).at(-1);
@@ -123,7 +124,7 @@ async function watchInto(
     } catch {
       // Ignore the error; the next poll retries.
     }
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await sleep(10);
   }
 }
 

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { DevMember } from '@holdfast/admin';
 import { clientOf } from './dev-faults.ts';
 import { statusLines } from './status-line.ts';
@@ -23,7 +24,7 @@ export async function showLiveStatus(
       }
     } catch {
       // This node is unreachable, so try the next one.
-      await new Promise((resolve) => setTimeout(resolve, 200));
+      await sleep(200);
     }
   }
 }

@@ -1,5 +1,6 @@
 import { get } from 'node:http';
 import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The result of one request to the service, as seen by a client outside the cluster. */
 export interface PollSample {
@@ -50,7 +51,7 @@ export class ServicePoller {
       const sample: PollSample = { atMs: performance.now(), identity };
       this.samples.push(sample);
       this.#options.onSample?.(sample);
-      await new Promise((resolve) => setTimeout(resolve, this.#options.intervalMs ?? 10));
+      await sleep(this.#options.intervalMs ?? 10);
     }
   }
 }

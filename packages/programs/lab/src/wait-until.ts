@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { HoldfastError } from '@holdfast/model';
 
 export interface WaitOptions {
@@ -27,7 +28,7 @@ export async function waitUntil<T>(
     } catch (error) {
       problem = error instanceof Error ? error.message : String(error);
     }
-    await new Promise((resolve) => setTimeout(resolve, options.intervalMs ?? 50));
+    await sleep(options.intervalMs ?? 50);
   }
   throw new HoldfastError('TIMEOUT', { operation: options.operation, timeoutMs: options.timeoutMs, problem });
 }

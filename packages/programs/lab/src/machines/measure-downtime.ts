@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../wait-until.ts';
 import { AvailabilityProber } from './availability-prober.ts';
 import type { ContainerCluster } from './container-cluster.ts';
@@ -54,7 +55,7 @@ export async function measureDowntime(
     const operation = 'the return to an idle cluster that is ready for failover';
     const machine = await waitUntil({ ...wait, operation }, async () => {
       const found = await check();
-      await new Promise((resolve) => setTimeout(resolve, RECHECK_MS));
+      await sleep(RECHECK_MS);
       return found !== undefined && found === (await check()) ? found : undefined;
     });
     return machine;
