@@ -8,6 +8,7 @@ import {
   SETTINGS,
 } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
+import { SETTINGS as LOCAL_SETTINGS } from '../../packages/programs/daemon/src/configuration/local-configuration.ts';
 import { ROOT } from './source-files.ts';
 
 /** Returns the first cell of every table row in a document, without the backticks. */
@@ -57,15 +58,9 @@ describe('documented options', () => {
   });
 
   it('docs/reference/daemon.md lists every setting of the local configuration', () => {
-    const source = readFileSync(
-      join(ROOT, 'packages/programs/daemon/src/configuration/local-configuration.ts'),
-      'utf8',
-    );
-    const names = /const SETTINGS[^=]*= \[([^\]]*)\]/.exec(source)?.[1] ?? '';
-    const settings = [...names.matchAll(/'(\w+)'/g)].map((match) => match[1] ?? '');
-    expect(settings.length).toBeGreaterThan(5);
+    expect(LOCAL_SETTINGS.length).toBeGreaterThan(5);
     const known = new Set(listed('docs/reference/daemon.md'));
-    expect(settings.filter((name) => !known.has(name))).toEqual([]);
+    expect(LOCAL_SETTINGS.filter((name) => !known.has(name))).toEqual([]);
   });
 });
 
