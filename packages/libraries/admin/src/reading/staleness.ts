@@ -1,6 +1,6 @@
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { isUnheard } from '@holdfast/health';
-import { formatAge } from '../status/format-status.ts';
+import { formatAge } from '@holdfast/model';
 
 /** Says that an answer comes from one node's copy, which no leader has confirmed. `--json` prints it as `stale`. */
 export interface Staleness {
