@@ -33,7 +33,7 @@ export function replay({ snapshot, entries }: Pick<PersistentState, 'snapshot' |
     states.push({ index, term, fields: fieldDigests(state.snapshotText()) });
   if (snapshot) queue.install(snapshot);
   const later = entries.filter(({ index }) => index > (snapshot?.index ?? 0));
-  queue.add(later.map((entry) => ({ ...entry, bytes: 0 })));
+  queue.add(later.map((entry) => ({ ...entry, bytes: 0 }) as Entry));
   while (queue.isBehind) {
     queue.prepare();
     const installed = queue.takeSnapshot();

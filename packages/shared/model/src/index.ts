@@ -54,7 +54,6 @@ export {
   GUARANTEE,
   GUARANTEES,
   type Guarantee,
-  type GuaranteeSplit,
   namedExclusive,
   operationsThatFence,
 } from './configuration/guarantee.ts';

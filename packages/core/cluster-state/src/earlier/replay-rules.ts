@@ -1,7 +1,7 @@
 /*
- * This directory has the rules by which stores below the floor are read. A store may hold entries of any level, and every
- * version must apply them identically (S5). These files are therefore frozen: do not correct them, and do not use them
- * for anything else.
+ * This directory has the rules by which stores below the floor are read. A store may hold entries of any level, and
+ * every version must apply them identically (S5). These files are therefore frozen: do not correct them, and do not use
+ * them for anything else.
  */
 import type { Configuration } from '@holdfast/model';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';

@@ -12,8 +12,8 @@ export function isBelowFloor({ featureLevel }: Pick<StateFields, 'featureLevel'>
 }
 
 /**
- * Returns the nodes that keep a cluster below the floor, because an older daemon may still run there or return. A daemon
- * that has left does not count: it exits when it reads the new level.
+ * Returns the nodes that keep a cluster below the floor, because an older daemon may still run there or return. A
+ * daemon that has left does not count: it exits when it reads the new level.
  * @param level the feature level that this node supports
  */
 export function awaitedForMigration(

@@ -43,7 +43,7 @@ export async function joinByToken(attempt: JoinAttempt): Promise<JoinGrant> {
   }
 }
 
-/** Refuses other timing, because leases are safe only if all nodes have the same (rule 5). @throws HoldfastError USAGE */
+/** Refuses other timing, because leases need the same on all nodes (rule 5). @throws HoldfastError USAGE */
 function refuseOtherTiming(own: MemberTiming, cluster: MemberTiming | undefined): void {
   if (cluster === undefined || isSameTiming(own, cluster)) return;
   const problem =

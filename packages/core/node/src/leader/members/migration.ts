@@ -7,7 +7,7 @@ type Source = Pick<Replica, 'state' | 'facts'>;
 /** Returns the commands that follow the rise from below the floor, in the same entry. */
 export function migrationCommands(replica: Source): ReplicatedCommand[] {
   const holdings = connectionRecords(replica);
-  // Below the floor, an instance may run without an ownership record. Until a node has probed, it may thus run anything.
+  // Below the floor, an instance may run without an ownership record. Until a node has probed, it may run anything.
   const resources = replica.state.configuration.configuration.resources.flatMap((top) =>
     top.kind === 'bundle' ? top.id : primitivesOf(top).map(({ id }) => id),
   );
