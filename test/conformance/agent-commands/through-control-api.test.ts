@@ -1,5 +1,6 @@
 import { InMemoryWorld } from '@holdfast/in-memory-cluster';
 import { beforeEach, expect, test } from 'vitest';
+import { currentState } from '../../../packages/compat/pacemaker-tools/src/last-known-state.ts';
 import { runProgram } from '../../../packages/compat/pacemaker-tools/src/run-program.ts';
 import { ControlClient } from '../../../packages/libraries/client/src/index.ts';
 import { ClientCluster } from '../../../packages/programs/cli/src/tool/client-cluster.ts';
@@ -21,8 +22,10 @@ beforeEach(() => {
 
 /** Runs a command on n1 as `holdfast tool` does, but without the control socket. */
 async function tool(line: string) {
-  const { request } = viewOf(world, 'n1');
+  const view = viewOf(world, 'n1');
+  const { request } = view;
   const answer = async (route: string, body: unknown) => {
+    if (route === 'GET /v1/state') return currentState(view, await view.status());
     const read = API_REQUESTS[route];
     if (!read) throw new HoldfastError('REQUEST_INVALID', { problem: `there is no ${route}` });
     const response = await request(read(new RequestFields(body ?? {})) as Parameters<typeof request>[0]);

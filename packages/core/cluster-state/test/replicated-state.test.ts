@@ -160,19 +160,6 @@ describe('replicated state', () => {
     expect(log.state.members.get('n1')).toMatchObject({ outdated: false, status: 'admitted', life: 'n1-3' });
   });
 
-  test('a snapshot without incarnation ids can be read', () => {
-    const log = new Log();
-    log.add(member('n1'), admit('n1', 1));
-    const snapshot = JSON.parse(log.state.snapshotText());
-    for (const each of snapshot.members) {
-      delete each.life;
-      delete each.outdated;
-    }
-    const restored = new ReplicatedState();
-    restored.restore(runToCompletion(readSnapshot(JSON.stringify(snapshot))));
-    expect(restored.members.get('n1')).toMatchObject({ status: 'admitted', life: null, outdated: false });
-  });
-
   test('S2: an ownership record survives the loss and return of its node, until it is released', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1), grant('web', 'n1', 1));

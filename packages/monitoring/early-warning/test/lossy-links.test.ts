@@ -109,7 +109,7 @@ it.each([60, 200, 600])('5 % loss warns within two minutes and clears, at an int
   node.loss = 0.05;
   node.run(2 * MINUTE_MS);
   expect(node.warnings).toEqual([expect.stringMatching(WARNING)]);
-  expect(node.published).toMatchObject([[...node.warnings, { key: 'loss link 1 to n2' }]]);
+  expect(node.published).toMatchObject([[{ key: 'loss link 1 to n2', text: node.warnings[0] }]]);
   expect(node.monitor.linkQuality().map(({ state }) => state)).toEqual(['up', 'lossy']);
   expect([...(node.monitor.families()[0]?.samples ?? [])]).toMatchObject([
     { labels: { kind: 'loss', subject: 'link 1 to n2' } },
