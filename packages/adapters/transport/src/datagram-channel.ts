@@ -1,5 +1,6 @@
 import { MAX_COPY_BYTES } from '@holdfast/ports';
 import {
+  type DatagramKey,
   type DatagramOffer,
   DatagramOpener,
   DatagramSealer,
@@ -92,7 +93,7 @@ export class DatagramChannel {
    * @param own the offer that this side has sent on that connection
    */
   adopt(offer: DatagramOffer | undefined, own: DatagramOffer | undefined): boolean {
-    const offers = offer ? [offer, ...(offer.nextKey ? [{ key: offer.nextKey, next: 0 }] : [])] : [];
+    const offers = offer ? [offer, { key: offer.nextKey, next: 0 }] : [];
     const isKnown = offers.some(({ key }) => this.#peerKeys.has(key));
     if (!isKnown) this.close();
     for (const known of this.#peerKeys.keys())
@@ -100,7 +101,7 @@ export class DatagramChannel {
     // A late hello must not revive a key that its successor has replaced.
     const newest = offers.findLastIndex(({ key }) => this.#peerKeys.has(key));
     for (const each of offers.slice(newest + 1)) this.#accept(each);
-    this.#announcedKey = offer?.nextKey && own?.nextKey;
+    this.#announcedKey = offer && own?.nextKey;
     this.#answersLarge = offer?.answersLarge === true;
     return isKnown;
   }
@@ -134,7 +135,7 @@ export class DatagramChannel {
     this.send(NOTHING, true);
   }
 
-  /** Keeps testing the path, so that a closed port shows before it matters. Version 0.11.0 must be asked each time. */
+  /** Keeps testing the path, so that a closed port shows before it matters. */
   check(): void {
     if (!this.isOffered) return;
     const quiet = ++this.#quietChecks;
@@ -163,7 +164,7 @@ export class DatagramChannel {
     this.#unansweredLarge = 0;
   }
 
-  #accept(offer: DatagramOffer): void {
+  #accept(offer: DatagramKey): void {
     const { listeners, link } = this.#owner;
     const opener = new DatagramOpener(offer);
     const predecessors = [...this.#peerKeys.keys()];

@@ -21,23 +21,26 @@ export const OVERHEAD_BYTES = HEADER_BYTES + TAG_BYTES;
 /** A datagram that this many later ones have overtaken is dropped. */
 const WINDOW = 64;
 
-/** What a link's hello says about the datagrams of its sender. */
-export interface DatagramOffer {
+export interface DatagramKey {
   /** The key in base64. */
   readonly key: string;
   /** The counter of the next datagram. Earlier ones were meant for an earlier process of the receiver. */
   readonly next: number;
-  /** The unused key to which the sender changes once this hello has arrived. Version 0.11.0 keeps one key. */
-  readonly nextKey?: string;
+}
+
+/** What a link's hello says about the datagrams of its sender. */
+export interface DatagramOffer extends DatagramKey {
+  /** The unused key to which the sender changes once this hello has arrived. */
+  readonly nextKey: string;
   /** Set if the sender of the hello answers tests of the MTU. Versions up to 0.12.0 do not. */
   readonly answersLarge?: true;
 }
 
-/** Returns the offer in a hello, or undefined if there is no valid one. Versions up to 0.10.0 send none. */
+/** Returns the offer in a hello, or undefined if there is no valid one. */
 export function readOffer(value: unknown): DatagramOffer | undefined {
   const { key, next, nextKey, answersLarge } = (value ?? {}) as Partial<Record<keyof DatagramOffer, unknown>>;
   if (!isKey(key) || typeof next !== 'number' || !Number.isSafeInteger(next) || next < 0) return undefined;
-  return { key, next, ...(isKey(nextKey) && { nextKey }), ...(answersLarge === true && { answersLarge }) };
+  return isKey(nextKey) ? { key, next, nextKey, ...(answersLarge === true && { answersLarge }) } : undefined;
 }
 
 function isKey(value: unknown): value is string {
@@ -57,7 +60,7 @@ export class DatagramSealer {
   readonly #id = idOf(this.#key);
   #next = 0;
 
-  get offer(): DatagramOffer {
+  get offer(): DatagramKey {
     return { key: this.#key.toString('base64'), next: this.#next };
   }
 
@@ -78,7 +81,7 @@ export class DatagramOpener {
   readonly #accepted: number[];
   #highest: number;
 
-  constructor({ key, next }: DatagramOffer) {
+  constructor({ key, next }: DatagramKey) {
     const bytes = Buffer.from(key, 'base64');
     this.#key = createSecretKey(bytes);
     this.keyId = keyIdOf(idOf(bytes));

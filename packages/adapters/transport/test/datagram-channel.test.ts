@@ -56,9 +56,9 @@ type Side = ReturnType<typeof side>;
 const sent = (offer: DatagramOffer) => readOffer(JSON.parse(JSON.stringify(offer)));
 
 /** Exchanges hellos and first frames. Returns whether each side took the other for the same process as before. */
-function connect(a: Side, b: Side, wire = sent): boolean[] {
+function connect(a: Side, b: Side): boolean[] {
   const [fromA, fromB] = [a.channel.offer(), b.channel.offer()];
-  const areKnown = [a.channel.adopt(wire(fromB), fromA), b.channel.adopt(wire(fromA), fromB)];
+  const areKnown = [a.channel.adopt(sent(fromB), fromA), b.channel.adopt(sent(fromA), fromB)];
   a.channel.sendTo(b.name);
   b.channel.sendTo(a.name);
   for (const { channel } of [a, b]) channel.confirm();
@@ -112,15 +112,6 @@ describe('the key of a link', () => {
     network.receivers.get(keyIdOf(recorded))?.(recorded);
     expect(b.received).toEqual([]);
   });
-
-  test('stays the same beside 0.11.0, which would take a new one for a restart', () => {
-    const [a, b] = [side('a'), side('b')];
-    const released = ({ key, next }: DatagramOffer) => ({ key, next });
-    connect(a, b, released);
-    const first = keyInUse(a, b);
-    expect(connect(a, b, released)).toEqual([true, true]);
-    expect(keyInUse(a, b)).toBe(first);
-  });
 });
 
 describe('a closed UDP port', () => {
@@ -147,7 +138,7 @@ describe('a closed UDP port', () => {
     expect([a.channel.isBlocked, a.onBlocked.mock.calls.length]).toEqual([false, 1]);
   });
 
-  test('is not suspected of a peer that only answers, as 0.11.0 does', () => {
+  test('is not suspected of a peer that only answers', () => {
     const [a, b] = [side('a'), side('b')];
     connect(a, b);
     check(200, a);

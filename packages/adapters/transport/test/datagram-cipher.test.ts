@@ -44,7 +44,7 @@ test('a restarted receiver refuses the datagrams that were sent before its hello
 });
 
 test('a missing or malformed offer counts as none', () => {
-  const { offer } = new DatagramSealer();
+  const offer = { ...new DatagramSealer().offer, nextKey: new DatagramSealer().offer.key };
   expect(readOffer(offer)).toEqual(offer);
   for (const value of [
     undefined,
@@ -52,6 +52,7 @@ test('a missing or malformed offer counts as none', () => {
     1,
     { ...offer, key: 'AAAA' },
     { ...offer, next: -1 },
+    { ...offer, nextKey: undefined },
     { key: offer.key },
   ])
     expect(readOffer(value)).toBeUndefined();

@@ -46,10 +46,7 @@ export interface TransportHandlers {
   readonly onMessage: (from: string, link: number, bytes: Uint8Array) => void;
   /** Handles a copy that came in a datagram, like `onMessage`. A copy on another link's stream is a message. */
   readonly onDatagram?: (from: string, link: number, bytes: Uint8Array) => void;
-  /**
-   * Called when a link has a new connection to the same process, so that recent frames may be lost. Not called for
-   * peers up to version 0.10.0.
-   */
+  /** Called when a link has a new connection to the same process, so that recent frames may be lost. */
   readonly onReconnect?: (peer: string) => void;
   /** Handles a request and resolves to the response. A rejection closes the stream. */
   readonly onRequest: (

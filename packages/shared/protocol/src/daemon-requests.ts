@@ -167,8 +167,6 @@ export interface MachineFacts {
   readonly uptime?: { readonly hostMs: number; readonly daemonMs: number };
   /** The requested agents that are not installed on the host. */
   readonly missing: readonly string[];
-  /** The requested agents whose systemd units are enabled on the host; only from version 0.11.0 to 0.13.0. */
-  readonly enabled?: readonly string[];
   /** What could start the requested agents' units outside the cluster; absent if unknown. */
   readonly unitRisks?: readonly UnitRisk[];
   /** The persistence settings that Redis resources lack here; absent if none. */

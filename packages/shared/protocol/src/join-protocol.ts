@@ -40,8 +40,7 @@ export const STANDING_PROTOCOL = '/holdfast/standing/1';
 
 /**
  * A peer's view of the requester's identity. `member`: a current node, last seen `silentMs` ago (null if it has no
- * link). `replaced`: a former node; `removal` names the operator who removed it, if any. Nodes before 0.9.0 neither
- * send nor read `removal`.
+ * link). `replaced`: a former node; `removal` names the operator who removed it, if any.
  */
 export type IdentityStanding =
   | { readonly kind: 'member'; readonly silentMs: number | null }

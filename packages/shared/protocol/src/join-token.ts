@@ -11,7 +11,7 @@ export interface JoinToken {
   readonly ticketKey: string;
   /** Epoch milliseconds. */
   readonly expiresAtMs: number;
-  /** The cluster's failure detector timing. Absent in version 0.1.0, and before 0.10.0 if it is the default. */
+  /** The cluster's failure detector timing. */
   readonly timing?: MemberTiming;
 }
 

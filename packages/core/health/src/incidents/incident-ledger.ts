@@ -21,7 +21,7 @@ export interface LedgerData {
   readonly entries: readonly LedgerEntry[];
   /** The id and end time of incidents that are finished, so that a node that was away does not reopen them. */
   readonly finished: readonly (readonly [string, number])[];
-  /** By `warningKey`, the time of the latest past event that an operator has dealt with. 0.10.0 ignores this. */
+  /** By `warningKey`, the time of the latest past event that an operator has dealt with. */
   readonly dismissed?: readonly (readonly [string, number])[];
 }
 

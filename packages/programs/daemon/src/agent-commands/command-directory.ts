@@ -74,10 +74,7 @@ export function prepareCommandDirectory(directory: string, socket: string): void
   chmodSync(directory, 0o711);
 }
 
-/**
- * Makes the commands of `target` available in another directory. That is not itself a link, because version 0.10.0 does
- * not start with one that dangles after a reboot.
- */
+/** Makes the commands of `target` available in another directory. */
 export function linkCommands(directory: string, target: string): void {
   mkdirSync(directory, { recursive: true });
   chmodSync(directory, 0o711);

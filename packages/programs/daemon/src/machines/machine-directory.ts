@@ -74,7 +74,6 @@ const DETAILS: { readonly [K in keyof MachineFacts]?: codec.Codec<MachineFacts[K
   noLargePacketsTo: list(text),
   noDatagramsFrom: list(text),
   unrecordedAddresses: list(hostAndPort),
-  enabled: list(text),
   lossyLinks: list(lenient({ peer: text, link: number })),
   data: string(0, Infinity),
 };

@@ -31,7 +31,7 @@ export interface ReplicationRecord {
   readonly since?: DataPosition;
   /**
    * A position that the primary has reached without replicas, and that only its own data is compared with. It is
-   * removed once a replica follows, because an agent of 0.10.0 cannot replace a record that has an unknown field.
+   * removed once a replica follows.
    */
   readonly alone?: DataPosition;
   readonly acknowledgement: Acknowledgement;

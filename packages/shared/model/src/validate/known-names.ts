@@ -162,7 +162,7 @@ export const BUILT_IN_ALERT_ATTRIBUTES: Readonly<Record<string, readonly string[
   mail: ['server', 'user', 'password', 'from'],
   slack: ['token', 'proxy'],
   alertmanager: ['token', 'proxy'],
-  // The routing key is named `token`, because version 0.9.0 hides a value of that name too.
+  // The routing key is named `token`, so that its value is hidden.
   pagerduty: ['token', 'proxy'],
 };
 /** The `path` values that select a built-in alert agent. */
