@@ -164,6 +164,16 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
     expect(code).toBe(1);
   });
 
+  test.each([' \n', '\n\n'])('cluster check names a secret that ends with %j', (end) => {
+    const stored = readFileSync(at('n1/token'), 'utf8');
+    write('n1/token', stored.trim() + end);
+    const { output } = shell('holdfast cluster check');
+    write('n1/token', stored);
+    expect(output).toContain(
+      `n1 may misread the secret for token of chat: it begins or ends with white space in ${at('n1/token')}`,
+    );
+  });
+
   test('a running resource survives the rotation of its secret', async () => {
     const node = await until('the resource', 60_000, () => nodeOf('db'));
     const { logFile } = daemons[NODES.indexOf(node)]!;

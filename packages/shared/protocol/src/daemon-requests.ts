@@ -209,14 +209,14 @@ export interface SecretsReport {
   readonly findings: readonly SecretFinding[];
 }
 
-/** A secret that a host cannot use, or that other users of the host have access to. */
+/** A secret that a host cannot use, that other users of the host have access to, or that has white space at an end. */
 export interface SecretFinding {
   /** The resource, alert or set of cluster options that refers to the secret. */
   readonly owner: string;
   readonly parameter: string;
   /** Whether only nodes that run resources need the secret. */
   readonly isOfResource: boolean;
-  readonly kind: 'unavailable' | 'exposed';
+  readonly kind: 'unavailable' | 'exposed' | 'padded';
   /** A sentence that names the file. */
   readonly text: string;
 }

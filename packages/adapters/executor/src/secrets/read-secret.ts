@@ -17,6 +17,7 @@ export interface SecretDirectories {
 export type SecretRead =
   | {
       readonly value: string;
+      readonly file: string;
       /** A sentence that says that other users have access to the file; undefined if they have none. */
       readonly exposure: string | undefined;
     }
@@ -125,7 +126,7 @@ async function readFile(file: string): Promise<SecretRead> {
     const value = new TextDecoder().decode(bytes).replace(/\r?\n$/, '');
     if (value === '') return { problem: `${file} is empty` };
     const exposure = `other users have access to ${file} (mode ${(stats.mode & 0o777).toString(8)})`;
-    return { value, exposure: stats.mode & EXPOSING_MODE ? exposure : undefined };
+    return { value, file, exposure: stats.mode & EXPOSING_MODE ? exposure : undefined };
   } finally {
     await handle.close();
   }

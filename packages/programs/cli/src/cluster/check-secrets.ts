@@ -1,12 +1,21 @@
 import type { CheckInput, Finding } from './finding.ts';
 
-const ACTIONS = {
-  unavailable:
-    'provide the secret on that node; if a resource has failed for lack of it, run holdfast resource cleanup',
-  exposed: 'make the file private (chmod 600)',
+const KINDS = {
+  unavailable: {
+    level: 'problem',
+    verb: 'lacks',
+    action:
+      'provide the secret on that node; if a resource has failed for lack of it, run holdfast resource cleanup',
+  },
+  exposed: { level: 'advice', verb: 'exposes', action: 'make the file private (chmod 600)' },
+  padded: {
+    level: 'advice',
+    verb: 'may misread',
+    action: 'remove the white space, unless it is a part of the secret',
+  },
 } as const;
 
-/** Names each node that lacks a secret that the configuration refers to, or lets other users access it. */
+/** Names each node that lacks a secret that the configuration refers to, exposes it, or may misread it. */
 export function checkSecrets({ status, machines: { machines, unheard } }: CheckInput): Finding[] {
   const subject = 'secrets';
   if (!machines.some(({ secrets }) => secrets !== undefined && secrets.references > 0)) return [];
@@ -16,13 +25,12 @@ export function checkSecrets({ status, machines: { machines, unheard } }: CheckI
       // A witness runs no resources, but it may fence a node or send an alert.
       .filter(({ kind, isOfResource }) => kind === 'exposed' || !isOfResource || !witnesses.has(node))
       .map(({ owner, parameter, kind, text }): Finding => {
-        const lead = kind === 'exposed' ? `${node} exposes` : `${node} lacks`;
-        const level = kind === 'exposed' ? 'advice' : 'problem';
+        const { level, verb, action } = KINDS[kind];
         return {
           level,
           subject,
-          text: `${lead} the secret for ${parameter} of ${owner}: ${text}`,
-          action: ACTIONS[kind],
+          text: `${node} ${verb} the secret for ${parameter} of ${owner}: ${text}`,
+          action,
         };
       }),
   );

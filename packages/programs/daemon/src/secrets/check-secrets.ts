@@ -5,7 +5,7 @@ import type { SecretFinding, SecretsReport } from '@holdfast/protocol';
 /** Shorter than the time for which the requesting node waits. */
 const TIMEOUT_MS = 2000;
 
-/** Reads every secret that the configuration refers to, and reports those that this host lacks or exposes. */
+/** Reads every secret that the configuration refers to, and reports those that this host lacks, exposes or pads. */
 export async function checkSecrets(configuration: Configuration): Promise<SecretsReport> {
   const uses = findSecretUses(entitiesOf(configuration), configuration).filter(
     ({ neededBy, problem }) => neededBy !== 'nothing' && problem === undefined,
@@ -15,7 +15,15 @@ export async function checkSecrets(configuration: Configuration): Promise<Secret
       const read = await readSecret(use, { owner, timeoutMs: TIMEOUT_MS });
       const about = { owner, parameter: use.variable ?? name, isOfResource: neededBy === 'resource' };
       if ('problem' in read) return [{ ...about, kind: 'unavailable', text: read.problem }];
-      return read.exposure === undefined ? [] : [{ ...about, kind: 'exposed', text: read.exposure }];
+      const findings: SecretFinding[] = [];
+      if (read.exposure !== undefined) findings.push({ ...about, kind: 'exposed', text: read.exposure });
+      if (read.value !== read.value.trim())
+        findings.push({
+          ...about,
+          kind: 'padded',
+          text: `it begins or ends with white space in ${read.file}`,
+        });
+      return findings;
     }),
   );
   return { references: checks.length, findings: (await Promise.all(checks)).flat() };
