@@ -37,9 +37,9 @@ export function httpStatus(target: RequestOptions, signal: AbortSignal): Promise
 
 /** Says why `httpStatus` has failed with a signal that aborts after `timeoutMs`, as the end of a sentence. */
 export function httpProblem(error: unknown, timeoutMs: number): string {
-  const { code, message } = error as NodeJS.ErrnoException;
+  const { code, message, reason } = error as NodeJS.ErrnoException & { readonly reason?: string };
   if (code === 'ABORT_ERR') return `did not respond within ${timeoutMs} ms`;
-  if (code === 'ECONNRESET') return 'closed the connection without a response';
-  if (code?.startsWith('HPE_')) return 'did not return an HTTP response';
+  if (code === 'ECONNRESET') return 'closed the connection without a complete response';
+  if (code?.startsWith('HPE_')) return `did not return an HTTP response: ${reason}`;
   return `could not be reached: ${code ?? message}`;
 }

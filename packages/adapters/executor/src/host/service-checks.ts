@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { unescape as percentDecode } from 'node:querystring';
 import { urlToHttpOptions } from 'node:url';
 import { httpProblem, httpStatus } from './http-status.ts';
 import { unsafeForRoot } from './is-replaceable.ts';
@@ -103,8 +104,11 @@ export function checkTcp({ host, port }: Endpoint, timeoutMs: number): Promise<s
 /** Sends an HTTP GET request. @returns the error, or undefined if the status is 200 to 399 */
 export async function checkHttp(url: URL, timeoutMs: number): Promise<string | undefined> {
   const withoutLogin = `${url.origin}${url.pathname}${url.search}`;
+  // Unlike the decoder of `urlToHttpOptions`, this one takes a lone percent sign as it stands.
+  const auth = url.username && percentDecode(`${url.username}:${url.password}`);
+  const target = { ...urlToHttpOptions(new URL(withoutLogin)), auth };
   try {
-    const status = await httpStatus(urlToHttpOptions(url), AbortSignal.timeout(Math.ceil(timeoutMs)));
+    const status = await httpStatus(target, AbortSignal.timeout(Math.ceil(timeoutMs)));
     return status >= 200 && status < 400 ? undefined : `${withoutLogin} returned status ${status}`;
   } catch (error) {
     return `${withoutLogin} ${httpProblem(error, timeoutMs)}`;

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
@@ -34,11 +35,20 @@ test.each([
 
 test.each([
   [`${EARLY_HINTS}HTTP/1.1 503 Busy\r\n\r\n`, 'returned status 503'],
-  ['', 'closed the connection without a response'],
-  ['SSH-2.0-OpenSSH_9.2\r\n'.repeat(4), 'did not return an HTTP response'],
+  ['', 'closed the connection without a complete response'],
+  ['SSH-2.0-OpenSSH_9.2\r\n'.repeat(4), 'did not return an HTTP response: Expected HTTP/.*'],
+  ['HTTP/1.1 200 OK\r\nContent-Length: x\r\n\r\n', 'did not return an HTTP response: .*Content-Length'],
 ])('the answer %j is a problem that does not show the password', async (answer, problem) => {
   const url = String.raw`http://127\.0\.0\.1:\d+/health`;
   expect(await checkAnswer(answer, 'me:tulip@')).toMatch(new RegExp(`^${url} ${problem}$`));
+});
+
+test.each(['50%off', '50%25off'])('the password %s in a URL is sent', async (password) => {
+  const server = createHttpServer(({ headers }, response) =>
+    response.writeHead(headers.authorization === `Basic ${btoa('me:50%off')}` ? 200 : 401).end(),
+  );
+  const url = new URL(`http://me:${password}@127.0.0.1:${await portOf(server)}/`);
+  expect(await checkHttp(url, TIMEOUT_MS)).toBeUndefined();
 });
 
 test('a server with a self-signed certificate for another name is healthy', async () => {
