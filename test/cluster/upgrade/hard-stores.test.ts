@@ -56,6 +56,7 @@ describe.runIf(CAN_RUN)('a cluster started from a store below the floor, after a
         await n1.holdfast(`node confirm ${name} --powered-off --reason gone --yes`);
         await pause(3000);
         expect(await cluster.stateFiles()).toEqual([]);
+        expect(await n1.holdfast('status')).toMatch(/^[^!]*! Nothing starts until these nodes have joined/);
         await n1.holdfast(`cluster remove ${name}`);
       }
       await cluster.awaitRunning(resources);

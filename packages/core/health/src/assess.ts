@@ -76,7 +76,7 @@ function healthOf(status: StatusReport): Health {
     ...warningsOf(status).flatMap((each) => (isRepeated(each, status) ? [] : warningProblem(each))),
   ];
   const problems = mergeProblems(quorate ? found : found.map(withoutQuorum)).sort(
-    (a, b) => RANK.indexOf(a.level) - RANK.indexOf(b.level),
+    (a, b) => rankOf(a) - rankOf(b),
   );
   const nodes = ofNodes.map(({ report, problems: own }): NodeHealth => {
     const { name, state } = report;
@@ -87,6 +87,11 @@ function healthOf(status: StatusReport): Health {
   const [level, isKnown] = [levelOf(problems), quorate && !isUnheard(status)];
   const isWell = isKnown && level !== 'critical' && wanted.every(isAsConfigured);
   return { isKnown, isWell, level, nodes, resources, wanted, problems };
+}
+
+/** A pending migration comes first, because the other problems follow from it. */
+function rankOf({ code, level }: Problem): number {
+  return code === 'MIGRATION_PENDING' ? -1 : RANK.indexOf(level);
 }
 
 /** An action in progress is only a warning, until it has taken so long that a critical incident is open. */

@@ -43,6 +43,7 @@ import { ticketReports, withAwaitedTicket } from './tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from './tickets/ticket-warnings.ts';
 import { trackedCheckLosses, trackedCheckWarnings } from './tracked-check-warnings.ts';
 import { undecidedFencing } from './undecided-fencing.ts';
+import { upgradeWarnings } from './upgrade-warnings.ts';
 import {
   fencingWarnings,
   isStoppingAll,
@@ -490,23 +491,6 @@ function adviceOf(context: StatusView, leadership: LeaderView | undefined): Stat
               'A witness keeps the quorum, but gives no failover without a fence device or watchdogs.',
       ),
     );
-  const laggards = laggardsOf(replica);
-  if (leadership && laggards.length > 0)
-    found.push(
-      statusWarning(
-        'UPGRADE_INCOMPLETE',
-        `The cluster stays at feature level ${replica.state.featureLevel} ` +
-          `until these nodes are upgraded: ${laggards.join(', ')}.`,
-        { nodes: laggards },
-      ),
-    );
+  if (leadership) found.push(...upgradeWarnings(replica));
   return found;
-}
-
-/** Returns the nodes that keep the cluster below the leader's feature level. */
-function laggardsOf({ state, featureLevel }: StatusView['replica']): string[] {
-  if (state.featureLevel >= featureLevel) return [];
-  return [...state.members.values()]
-    .filter(({ status, featureLevel: level }) => status !== 'new' && level < featureLevel)
-    .map(({ name }) => name);
 }

@@ -6,6 +6,7 @@ export const WARNING_LEVELS = {
   NO_QUORUM: 'critical',
   NO_LEADER: 'critical',
   NODE_LOST: 'critical',
+  MIGRATION_PENDING: 'critical',
   COMMITS_STALLED: 'critical',
   ALL_RESOURCES_STOPPED: 'critical',
   DRBD_SUSPENDED: 'critical',

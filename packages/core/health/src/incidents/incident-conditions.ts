@@ -78,6 +78,7 @@ const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
   NO_QUORUM: 'never',
   NO_LEADER: 'never',
   NODE_LOST: 'never',
+  MIGRATION_PENDING: 'never',
   QUORUM_AT_RISK: 'never',
   FENCING_UNCONFIRMED: 'never',
   FENCING_UNTESTED: 'never',

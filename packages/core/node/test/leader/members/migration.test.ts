@@ -38,6 +38,9 @@ describe('a store from below the floor', () => {
     const cluster = upgraded(['n1', 'n2']);
     expect([levelOf(cluster), cluster.takeOperations()]).toEqual([FLOOR_LEVEL - 1, []]);
     expect(cluster.status().waits).toMatchObject([{ name: 'migration', node: 'n3' }]);
+    expect(cluster.status().warningDetails).toContainEqual(
+      expect.objectContaining({ code: 'MIGRATION_PENDING', level: 'critical', nodes: ['n3'] }),
+    );
     expect(answer(cluster, { kind: 'change', change: { operations: [] }, origin: 'ann' })).toBe(
       'MIGRATION_PENDING',
     );
