@@ -1,14 +1,14 @@
 import { hostname } from 'node:os';
 import { baseEnvironment } from '@holdfast/formats';
 import type { Configuration } from '@holdfast/model';
-import type { AgentRunner, AlertRunner, FenceRunner, Logger } from '@holdfast/ports';
+import type { AgentRunner, FenceRunner, Logger, ProcessRunner } from '@holdfast/ports';
 import { AgentDescriptions } from './agents/agent-descriptions.ts';
 import { AgentLocator } from './agents/agent-locator.ts';
 import { HostAgentRunner } from './agents/host-agent-runner.ts';
 import { MetadataCache } from './agents/metadata-cache.ts';
 import { FENCE_DIRECTORIES } from './agents/missing-agents.ts';
-import { HostAlertRunner } from './alerts/host-alert-runner.ts';
 import { HostFenceRunner } from './fencing/host-fence-runner.ts';
+import { HostProcessRunner } from './programs/host-process-runner.ts';
 import { ClusterSecrets } from './secrets/cluster-secrets.ts';
 import { OutputRedactor } from './secrets/output-redactor.ts';
 import type { SecretHost } from './secrets/resource-secrets.ts';
@@ -54,7 +54,7 @@ export interface HostExecutorOptions {
 export interface HostExecutor {
   readonly agentRunner: AgentRunner;
   readonly fenceRunner: FenceRunner;
-  readonly alertRunner: AlertRunner;
+  readonly processRunner: ProcessRunner;
   readonly locator: AgentLocator;
   /** Metadata of the installed agents. Available only while a runner is started. */
   readonly descriptions: AgentDescriptions;
@@ -116,7 +116,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
       ...secrets,
       ...(options.fenceDirectories === undefined ? {} : { folders: options.fenceDirectories }),
     }),
-    alertRunner: new HostAlertRunner({ spawner }),
+    processRunner: new HostProcessRunner({ spawner }),
     locator,
     descriptions,
   };

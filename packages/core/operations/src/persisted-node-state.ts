@@ -27,7 +27,7 @@ const RESOURCE_PREFIX = 'member/resource/';
 const DEBOUNCE_MS = 200;
 
 /**
- * Persists node-owned state (DESIGN section 5): fail counts and other transient attributes, and the agent, parameters,
+ * Persists node-owned state: fail counts and other transient attributes, and the agent, parameters,
  * options and digests that each resource was started with.
  *
  * A daemon that restarts while its host stays up finds the same services with the same failures, so all of this state

@@ -1,6 +1,6 @@
 import { BUILT_IN_ALERTS } from '@holdfast/model';
 import { type Cluster, nodeNumber, PACEMAKER_VERSION } from '@holdfast/pacemaker-tools';
-import type { AlertRunner } from '@holdfast/ports';
+import { outputTail, type ProcessRunner, processProblem } from '@holdfast/ports';
 import { alertEnvironment } from './alert-environment.ts';
 import type { AlertEvent } from './alert-event.ts';
 import type { AlertTarget } from './alert-targets.ts';
@@ -11,7 +11,7 @@ export interface AlertSenderOptions {
   readonly seen: Cluster;
   readonly clusterName: string;
   readonly clusterUuid?: string;
-  readonly runner: AlertRunner;
+  readonly runner: ProcessRunner;
   /** Path of the program that implements the built-in alerts. */
   readonly builtInProgram: string;
 }
@@ -19,6 +19,11 @@ export interface AlertSenderOptions {
 /** Maximum number of events in one webhook request or mail. */
 const MAX_BATCH_SIZE = 100;
 const MAIL_INTERVAL_MS = 10_000;
+
+/** Wrapper that sets CRM_alert_timestamp using `date`. As in Pacemaker, an empty result leaves it unset. */
+const WITH_TIMESTAMP = `stamp=$(date -d "@$CRM_alert_timestamp_epoch.$CRM_alert_timestamp_usec" "+$1" 2> /dev/null)
+[ -z "$stamp" ] || export CRM_alert_timestamp="$stamp"
+exec "$0"`;
 
 /** Delivers events to a recipient through an alert agent (one run per event) or the built-in program. */
 export class AlertSender {
@@ -58,11 +63,13 @@ export class AlertSender {
       sequence: this.#sequence,
       numberOf: (node) => nodeNumber(seen, node),
     });
-    const { path: file, timeoutMs, timestampFormat, isSecure } = target;
-    return runner.run({ file, environment, timeoutMs, timestampFormat, isSecure });
+    const { path, timeoutMs, timestampFormat, isSecure } = target;
+    const args = ['-c', WITH_TIMESTAMP, path, timestampFormat];
+    const guardedFile = isSecure ? path : undefined;
+    return processProblem(await runner.run({ file: '/bin/sh', args, environment, timeoutMs, guardedFile }));
   }
 
-  #runBuiltIn(
+  async #runBuiltIn(
     target: AlertTarget,
     events: readonly AlertEvent[],
     attempt: DeliveryAttempt | undefined,
@@ -70,18 +77,17 @@ export class AlertSender {
     const { seen, clusterName, clusterUuid, runner, builtInProgram } = this.#options;
     const { path: by, recipient = '', attributes, timeoutMs } = target;
     const message = { by, recipient, attributes, cluster: clusterName, member: seen.self, events };
-    return runner.run({
+    const result = await runner.run({
       file: process.execPath,
       args: [builtInProgram],
       environment: {},
       input: JSON.stringify({ ...message, clusterUuid, addresses: attempt?.addresses }),
       timeoutMs,
-      printsErrors: true,
-      onOutput: (stdout) => {
-        const refused = parseRefused(stdout);
-        if (refused) attempt?.onRefused(refused);
-      },
     });
+    const refused = parseRefused(result.stdout);
+    if (refused) attempt?.onRefused(refused);
+    // The program prints its own error message, to which exit code 1 adds nothing.
+    return (result.code === 1 && outputTail(result)) || processProblem(result);
   }
 }
 

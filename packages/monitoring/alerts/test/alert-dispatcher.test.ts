@@ -1,5 +1,5 @@
 import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
-import type { AlertRun } from '@holdfast/ports';
+import type { ProcessRun } from '@holdfast/ports';
 import type { TypedEvent } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { clusterOf, statusOf } from '../../metrics/test/cluster-fixtures.ts';
@@ -17,8 +17,9 @@ class TestNodes {
   readonly deliveries: string[] = [];
   readonly counted: string[] = [];
   leader = 'n1';
-  /** Produces the result of an alert agent run: an error message, or undefined for success. */
-  respond: (run: AlertRun) => Promise<string | undefined> = async () => undefined;
+  stdout = '';
+  /** Produces the result of an alert agent run: what it prints as it fails, or undefined for success. */
+  respond: (run: ProcessRun) => Promise<string | undefined> = async () => undefined;
 
   /** The cluster view with the current configuration. */
   seen: ReturnType<typeof clusterWith>;
@@ -30,10 +31,11 @@ class TestNodes {
       const runner = {
         start: () => undefined,
         stop: async () => undefined,
-        run: (run: AlertRun) => {
+        run: async (run: ProcessRun) => {
           const { CRM_alert_node: node, CRM_alert_desc: desc, CRM_alert_recipient: to } = run.environment;
           this.deliveries.push(`${name} tells ${to}: ${node} ${desc}`);
-          return this.respond(run);
+          const output = await this.respond(run);
+          return { code: output === undefined ? 0 : 1, stdout: this.stdout, stderr: output ?? '' };
         },
       };
       const sender = new AlertSender({ seen, clusterName: 'shop', runner, builtInProgram: '/builtin' });
@@ -224,7 +226,7 @@ test('a failed delivery is retried and then abandoned, and every node warns abou
       expect.stringMatching(
         new RegExp(
           '^Alert a to chat\\.example\\.com/\\.\\.\\.: 1 event was dropped as undeliverable, ' +
-            'most recently at .*: connection refused\\.$',
+            'most recently at .*: connection refused \\(exit code 1\\)\\.$',
         ),
       ),
     ]);
@@ -281,12 +283,11 @@ test('malformed gossip is ignored', () => {
 /** Lets a mail server refuse addresses in the first attempt. Returns the addresses and nodes of each attempt. */
 function refuseOnce(members: TestNodes, refused: { deferred: string[]; rejected: string[] }): string[] {
   const attempts: string[] = [];
-  members.respond = async ({ input = '', onOutput }) => {
+  members.respond = async ({ input = '' }) => {
     const { addresses = ['all'], events } = JSON.parse(input) as AlertMessage;
     attempts.push(`${addresses.join()}: ${events.map(({ node }) => node).join()}`);
-    if (attempts.length > 1) return undefined;
-    onOutput?.(JSON.stringify(refused));
-    return 'refused';
+    members.stdout = attempts.length > 1 ? '' : JSON.stringify(refused);
+    return attempts.length > 1 ? undefined : 'refused';
   };
   return attempts;
 }

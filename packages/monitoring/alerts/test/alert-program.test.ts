@@ -1,6 +1,7 @@
 // @module-tag system
 
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { createServer as createWebServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -8,7 +9,7 @@ import { json, text } from 'node:stream/consumers';
 import { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { readConfiguration } from '@holdfast/formats';
-import type { AlertRun, AlertRunner } from '@holdfast/ports';
+import type { ProcessRun, ProcessRunner } from '@holdfast/ports';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
 import { SelfSignedCertificate } from '../../../programs/daemon/test/self-signed-certificate.ts';
@@ -77,14 +78,17 @@ test('the addresses that a mail server refuses reach the sender of the alert', a
     socket.write('220 test\r\n');
   });
   const runner = {
-    run: async ({ args = [], input, onOutput }: AlertRun): Promise<string | undefined> => {
+    run: async ({ args = [], input }: ProcessRun) => {
       const child = spawn(process.execPath, args);
       child.stdin.end(input);
-      const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr)]);
-      onOutput?.(stdout);
-      return stderr;
+      const [stdout, stderr, [code]] = await Promise.all([
+        text(child.stdout),
+        text(child.stderr),
+        once(child, 'exit'),
+      ]);
+      return { code, stdout, stderr };
     },
-  } as AlertRunner;
+  } as ProcessRunner;
   const seen = { self: 'n1' } as Cluster;
   const sender = new AlertSender({ seen, clusterName: 'shop', runner, builtInProgram: PROGRAM });
   const statement = `alert a mail attributes server=127.0.0.1:${await listen(server)} to ops@example.com`;
@@ -92,7 +96,7 @@ test('the addresses that a mail server refuses reach the sender of the alert', a
   const refusals: unknown[] = [];
   const attempt = { addresses: undefined, onRefused: (refused: unknown) => void refusals.push(refused) };
   const problem = await sender.deliver(target!, [{ id: '1', ...nodeAlert('n2', 'lost', 0) }], attempt);
-  expect(problem).toBe('ops@example.com was deferred (450 later)\n');
+  expect(problem).toBe('ops@example.com was deferred (450 later)');
   expect(refusals).toEqual([{ deferred: ['ops@example.com'], rejected: [] }]);
 });
 

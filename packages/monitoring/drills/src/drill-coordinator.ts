@@ -1,7 +1,7 @@
 import { ConfigurationDraft, movesOf } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { AlertRunner, Logger, Transport } from '@holdfast/ports';
+import type { Logger, ProcessRunner, Transport } from '@holdfast/ports';
 import {
   type ApiResponse,
   DRILL_PROTOCOL,
@@ -31,7 +31,7 @@ export interface DrillCoordinatorOptions {
   /** Sends a request to another node. Rejects on timeout. */
   readonly request: Transport['request'];
   readonly monitors: OutOfBandRunner;
-  readonly runner: AlertRunner;
+  readonly runner: ProcessRunner;
   readonly policyWorker: URL;
   /** Path of this daemon's control socket. */
   readonly socket: string;

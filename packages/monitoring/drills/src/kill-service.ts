@@ -1,7 +1,7 @@
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { parseProcessStat } from '@holdfast/linux';
 import { resourceIdOf } from '@holdfast/model';
-import type { AlertRunner } from '@holdfast/ports';
+import type { ProcessRunner } from '@holdfast/ports';
 
 const KILL_MS = 10_000;
 
@@ -18,12 +18,12 @@ export interface Victim {
  * Kills a resource's local processes with SIGKILL to simulate a crash, and returns their number. Processes are
  * identified by the environment inherited from their agent, or by their systemd unit.
  */
-export async function killService(victim: Victim, runner: AlertRunner): Promise<number> {
+export async function killService(victim: Victim, runner: ProcessRunner): Promise<number> {
   const unit = unitOf(victim);
   if (unit !== undefined) {
     const args = ['kill', '--signal=KILL', '--', unit, ...(await partsOf(unit, runner))];
-    const problem = await runner.run({ file: 'systemctl', args, environment: {}, timeoutMs: KILL_MS });
-    return problem === undefined ? 1 : 0;
+    const { code } = await runner.run({ file: 'systemctl', args, environment: {}, timeoutMs: KILL_MS });
+    return code === 0 ? 1 : 0;
   }
   const found = await processesOf(victim);
   for (const pid of found) {
@@ -47,13 +47,14 @@ function unitOf({ agent }: Victim): string | undefined {
 }
 
 /** Returns the parts of a unit that has no process of its own, such as postgresql@15-main for postgresql. */
-async function partsOf(unit: string, runner: AlertRunner): Promise<string[]> {
-  let shown = '';
-  const onOutput = (stdout: string): void => {
-    shown = stdout;
-  };
+async function partsOf(unit: string, runner: ProcessRunner): Promise<string[]> {
   const args = ['show', '--property=Type,ConsistsOf', '--', unit];
-  await runner.run({ file: 'systemctl', args, environment: {}, timeoutMs: KILL_MS, onOutput });
+  const { stdout: shown } = await runner.run({
+    file: 'systemctl',
+    args,
+    environment: {},
+    timeoutMs: KILL_MS,
+  });
   const hasParts = /^Type=oneshot$/m.test(shown) || unit.endsWith('.target');
   return (hasParts && /^ConsistsOf=(.+)$/m.exec(shown)?.[1]?.split(' ')) || [];
 }

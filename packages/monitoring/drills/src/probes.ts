@@ -2,12 +2,12 @@ import { connect } from 'node:net';
 import { urlToHttpOptions } from 'node:url';
 import { httpStatus } from '@holdfast/executor/host';
 import { HoldfastError, harmlessValue } from '@holdfast/model';
-import type { AlertRunner } from '@holdfast/ports';
+import type { ProcessRunner } from '@holdfast/ports';
 import type { ServiceWatchOptions } from './service-watch.ts';
 
 /** The runners needed by the probes that do not connect to the service directly. */
 export interface ProbeRunners {
-  readonly runner: AlertRunner;
+  readonly runner: ProcessRunner;
   /** Runs the resource's monitor on every node on which it may be active. */
   readonly monitor: () => Promise<boolean>;
 }
@@ -49,9 +49,9 @@ function refuse(problem: string): never {
   throw new HoldfastError('DRILL_REFUSED', { problem });
 }
 
-async function probeCommand(runner: AlertRunner, command: string): Promise<boolean> {
+async function probeCommand(runner: ProcessRunner, command: string): Promise<boolean> {
   const run = { file: '/bin/sh', args: ['-c', command], environment: {}, timeoutMs: COMMAND_TIMEOUT_MS };
-  return (await runner.run(run)) === undefined;
+  return (await runner.run(run)).code === 0;
 }
 
 /** Probes a URL. Any status below 500 is a success. */

@@ -1,4 +1,4 @@
-import type { AlertRunner } from '@holdfast/ports';
+import type { ProcessRunner } from '@holdfast/ports';
 import type { DrillMessage, DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { DrillActions } from '../src/drill-actions.ts';
@@ -22,7 +22,7 @@ function coordinatorFor(seen: FakeCluster) {
       return Buffer.from('{"ok":true,"value":null}');
     },
     monitors: new OutOfBandRunner({} as never),
-    runner: {} as AlertRunner,
+    runner: {} as ProcessRunner,
     policyWorker: new URL('file:///nowhere'),
     socket: '/nowhere',
     logger: { log: () => undefined },

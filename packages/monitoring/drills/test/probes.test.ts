@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import type { AlertRunner } from '@holdfast/ports';
+import type { ProcessRunner } from '@holdfast/ports';
 import { expect, it } from 'vitest';
 import { SelfSignedCertificate } from '../../../programs/daemon/test/self-signed-certificate.ts';
 import { probeOf } from '../src/probes.ts';
 
-const runners = { runner: {} as AlertRunner, monitor: async () => true };
+const runners = { runner: {} as ProcessRunner, monitor: async () => true };
 
 it.each(['monitor', 'command: true', '10.0.0.1:80', '[fd00::1]:80', 'tcp://web:80/', 'https://web/health'])(
   'accepts "%s" as a service probe',

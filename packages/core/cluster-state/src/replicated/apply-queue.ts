@@ -32,7 +32,7 @@ export interface ChangedState {
 
 /**
  * The queue of committed entries that are waiting to be applied. A large configuration change is processed in slices,
- * one per step, so that it never delays heartbeats and votes (DESIGN 6): it is parsed, applied to a copy, and
+ * one per step, so that it never delays heartbeats and votes: it is parsed, applied to a copy, and
  * serialized for the hash. Other entries are applied at once, but wait behind a large change to preserve log order. The
  * configuration is unchanged until the last slice.
  */

@@ -50,7 +50,11 @@ function opensIncident(change: (cluster: ObservedCluster) => void) {
   return async (option: string): Promise<boolean> => {
     const cluster = new ObservedCluster(`${option}\n${DEVICE}\n${web()}`);
     const seen = seenOn(cluster);
-    const runner = { start: ignore, stop: async () => undefined, run: async () => undefined };
+    const runner = {
+      start: ignore,
+      stop: async () => undefined,
+      run: async () => ({ code: 0, stdout: '', stderr: '' }),
+    };
     const sender = new AlertSender({ seen, clusterName: 'small', runner, builtInProgram: '/builtin' });
     const parts = { seen, publish: ignore, logger: { log: ignore } };
     const delivery = new AlertDispatcher({ ...parts, sender, isLeader: () => true, count: ignore });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { AlertRun, LogRecord } from '@holdfast/ports';
+import type { LogRecord, ProcessRun } from '@holdfast/ports';
 import {
   type Incident,
   type StatusReport,
@@ -70,11 +70,11 @@ export class IncidentWorld {
       configuration: () => this.#cluster.configuration(),
       request: async () => ({ ok: true as const, value: this.#leaderlessStatus(name) }),
     };
-    const run = async ({ input }: AlertRun) => {
-      if (this.isReceiverDown) return 'connection refused';
+    const run = async ({ input }: ProcessRun) => {
+      if (this.isReceiverDown) return { code: 1, stdout: '', stderr: 'connection refused' };
       const { events, recipient } = JSON.parse(input ?? '');
       this.received.push({ id: events[0].id, from: name, recipient, incident: events[0].incident });
-      return undefined;
+      return { code: 0, stdout: '', stderr: '' };
     };
     const runner = { start: () => undefined, stop: async () => undefined, run };
     const logger = { log: (record: LogRecord) => void this.logged.push(record) };

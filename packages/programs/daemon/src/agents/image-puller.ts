@@ -1,4 +1,4 @@
-import type { AlertRunner } from '@holdfast/ports';
+import { type ProcessRunner, processProblem } from '@holdfast/ports';
 import {
   IMAGE_PULL_TIMEOUT_MS,
   IMAGE_RUNTIMES,
@@ -12,7 +12,7 @@ import { readPeerObject } from '../member/peer-json.ts';
 export interface ImagePullerOptions {
   readonly self: string;
   /** Runs programs in the environment of the resource agents, so that both use the same storage and credentials. */
-  readonly runner: Pick<AlertRunner, 'run'>;
+  readonly runner: Pick<ProcessRunner, 'run'>;
   /** Queries another node. Rejects if it does not respond. */
   readonly queryPeer: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
   /** How long a request waits for a pull before it reports `pulling`. @default 2000 */
@@ -77,7 +77,9 @@ export class ImagePuller {
   async #provide({ runtime, image, pull }: ImageRequest): Promise<ImageReport> {
     if (!IMAGE.test(image)) return { state: 'failed', problem: 'invalid image name' };
     const run = (timeoutMs: number, ...args: string[]) =>
-      this.#options.runner.run({ file: runtime, args: [...args, image], environment: {}, timeoutMs });
+      this.#options.runner
+        .run({ file: runtime, args: [...args, image], environment: {}, timeoutMs })
+        .then(processProblem);
     const absent = await run(INSPECT_TIMEOUT_MS, 'image', 'inspect');
     if (absent === undefined) return { state: 'present' };
     if (!pull) return { state: 'failed', problem: `${absent}; allow_pull is not set` };

@@ -14,7 +14,7 @@ import {
   UNFENCED_PROMOTION,
 } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { AlertRunner } from '@holdfast/ports';
+import type { ProcessRunner } from '@holdfast/ports';
 
 /** Interval at which /proc/drbd is read, which starts no process. */
 const POLL_MS = 1000;
@@ -29,7 +29,7 @@ const LIMITS = { environment: {}, timeoutMs: 10_000, maxOutputBytes: 4 * 1024 * 
 
 export interface DrbdWatcherOptions {
   readonly seen: Pick<Cluster, 'self' | 'configuration' | 'attributesOf' | 'request'>;
-  readonly runner: Pick<AlertRunner, 'run'>;
+  readonly runner: Pick<ProcessRunner, 'run'>;
   /** Returns the contents of /proc/drbd, or undefined if the module is not loaded. @default reads the file */
   readonly readProcDrbd?: () => Promise<string | undefined>;
 }
@@ -126,12 +126,7 @@ export class DrbdWatcher {
   }
 
   async #outputOf(command: { readonly file: string; readonly args: readonly string[] }): Promise<string> {
-    let output = '';
-    const onOutput = (stdout: string): void => {
-      output = stdout;
-    };
-    await this.#options.runner.run({ ...command, ...LIMITS, onOutput });
-    return output;
+    return (await this.#options.runner.run({ ...command, ...LIMITS })).stdout;
   }
 
   /** Compares with the node's actual attributes, which outlive a daemon and are cleared after fencing. */

@@ -65,7 +65,7 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
       return {
         agents: executor.agentRunner,
         fences: executor.fenceRunner,
-        alerts: executor.alertRunner,
+        processes: executor.processRunner,
         installed: () => executor.descriptions.names(),
         describe: (agents) => executor.descriptions.describe(agents),
         unreadable: (agents, options) => executor.descriptions.unreadable(agents, options),

@@ -2,9 +2,9 @@ import type { Configuration } from '@holdfast/model';
 import type { FirstRecord, NodeOptions } from '@holdfast/node';
 import type {
   AgentRunner,
-  AlertRunner,
   FenceRunner,
   Logger,
+  ProcessRunner,
   Store,
   Transport,
   TransportPeer,
@@ -59,7 +59,7 @@ export interface MemberAdapters {
   }): {
     readonly agents: AgentRunner;
     readonly fences: FenceRunner;
-    readonly alerts: AlertRunner;
+    readonly processes: ProcessRunner;
     /** Returns the names of all agents installed on this host. */
     installed(): readonly string[];
     describe(agents: readonly string[]): Promise<readonly AgentDescription[]>;

@@ -267,7 +267,7 @@ export class Member implements MeasuredMember {
       core: this.#core,
       early: this.early,
       monitors: agents,
-      runner: runners.alerts,
+      runner: runners.processes,
       metadataOf,
       publish: peers.publish,
       queryPeer: (request) => this.queryPeer(request),
@@ -424,7 +424,7 @@ export class Member implements MeasuredMember {
     this.#peers.stop();
     await stopPart(logger, 'policy thread', () => this.#policy.stop());
     await stopPart(logger, 'transport', () => this.#transport.stop());
-    await stopPart(logger, 'alert runner', () => this.#runners.alerts.stop());
+    await stopPart(logger, 'process runner', () => this.#runners.processes.stop());
     await stopPart(logger, 'fence runner', () => this.#runners.fences.stop());
     await stopPart(logger, 'agent runner', () => this.#runners.agents.stop());
     await stopPart(logger, 'observers', () => observersStopped);
@@ -448,7 +448,7 @@ export class Member implements MeasuredMember {
       onRequest: (from, protocol, bytes) => this.#peerRequests.handleRequest(from, protocol, bytes),
       onLinkChange: () => this.#options.onActivity(),
     });
-    this.#runners.alerts.start();
+    this.#runners.processes.start();
     this.observers.start();
     this.#agentCommands.start();
     this.#driver.start(this.#options.stored);

@@ -4,7 +4,7 @@ import { DrillCoordinator, type OutOfBandRunner } from '@holdfast/drills';
 import type { EarlyWarningMonitor } from '@holdfast/early-warning';
 import { busyService, runningSystemctl, takeDueReload, UnitGuards, UnitPermits } from '@holdfast/executor';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { AlertRunner, Transport } from '@holdfast/ports';
+import type { ProcessRunner, Transport } from '@holdfast/ports';
 import { type StatusReport, type StatusWarning, warningFields, warningsOf } from '@holdfast/protocol';
 import { CertificateWatcher } from '../dashboard/certificate-watcher.ts';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
@@ -34,7 +34,7 @@ export interface ObservedNode {
   readonly core: NodeCore;
   readonly early: EarlyWarningMonitor;
   readonly monitors: OutOfBandRunner;
-  readonly runner: AlertRunner;
+  readonly runner: ProcessRunner;
   readonly metadataOf: (agent: string) => Promise<string | null | undefined>;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly queryPeer: Transport['request'];
@@ -231,7 +231,7 @@ function guardKeeper(
     guards: new UnitGuards({ permits, stateDirectory: paths.root }),
     reload: async () => {
       const query = systemctlQuery(runner, CHECK_TIMEOUT_MS);
-      return !(query && (await busyService(query))) && (await runner.run(reload)) === undefined;
+      return !(query && (await busyService(query))) && (await runner.run(reload)).code === 0;
     },
     takeDueReload,
     onError: (error) => faults.report(GUARDS, error),

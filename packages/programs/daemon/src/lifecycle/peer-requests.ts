@@ -55,7 +55,7 @@ export interface PeerRequestsOptions {
   readonly adapters: Pick<MemberAdapters, 'missingAgents'>;
   readonly runners: Pick<
     ReturnType<MemberAdapters['createRunners']>,
-    'describe' | 'unreadable' | 'installed' | 'alerts'
+    'describe' | 'unreadable' | 'installed' | 'processes'
   >;
   readonly transport: Transport;
   readonly relay: RequestRelay;
@@ -126,7 +126,7 @@ export class PeerRequests {
     });
     this.images = new ImagePuller({
       self,
-      runner: runners.alerts,
+      runner: runners.processes,
       queryPeer: (to, bytes) =>
         relay.request({ to, protocol: IMAGE_PROTOCOL, bytes, timeoutMs: IMAGE_TIMEOUT_MS }),
     });
@@ -202,7 +202,7 @@ export class PeerRequests {
     const current = applied();
     const [missing, unitRisks, redisRisks] = await Promise.all([
       adapters.missingAgents(configuration, agents),
-      hostUnitRisks(runners.alerts, agents),
+      hostUnitRisks(runners.processes, agents),
       current && agents.includes('ocf:heartbeat:redis') ? hostRedisRisks(current) : [],
     ]);
     const unrecordedAddresses = this.#options.unrecordedAddresses();

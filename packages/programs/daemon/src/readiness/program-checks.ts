@@ -9,7 +9,7 @@ import {
 import { unsafeForRoot } from '@holdfast/executor/host';
 import { errorLineIn, isStorage, OCF, OP_STATUS, quoteForShell } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { AlertRunner } from '@holdfast/ports';
+import { type ProcessRunner, processProblem } from '@holdfast/ports';
 import {
   type AbsentStorage,
   type CheckResult,
@@ -22,7 +22,7 @@ import type { Subject } from './subjects.ts';
 
 /** The programs that a check may run. */
 export interface CheckRunners {
-  readonly runner: Pick<AlertRunner, 'run'>;
+  readonly runner: Pick<ProcessRunner, 'run'>;
   /** Whether the configuration names an address, which a standby would then get with the resource. */
   readonly isClusterAddress: (address: string) => boolean;
   readonly runAgent: NonNullable<Cluster['runAgent']>;
@@ -46,27 +46,27 @@ const EADDRNOTAVAIL = '99';
 /** A shorter value of a variable is more likely a word of the message than a secret. */
 const SECRET_CHARS = 6;
 /** The exit codes of a shell that cannot run a program. */
-const NOT_RUN = /exit code 12[67]\)?$/;
+const NOT_RUN: readonly number[] = [126, 127];
 
 /** Runs the command of a resource's `validate-all` operation. */
 export async function checkByCommand(
   { id, test }: Subject,
   storage: AbsentStorage,
-  { runner }: CheckRunners,
+  { runner }: Pick<CheckRunners, 'runner'>,
 ): Promise<CheckResult> {
   const unsafe = await unsafeForRoot(test.command ?? '');
   if (unsafe) return unchecked(unsafe);
   const environment = { HOLDFAST_RESOURCE: id, HOLDFAST_TEST_COMMAND: test.command ?? '' };
-  const { problem, line, output } = await run(
+  const { code, problem, line, output } = await run(
     runner,
     ['/bin/sh', '-c', 'eval "$HOLDFAST_TEST_COMMAND"'],
     environment,
     test.timeoutMs,
   );
-  if (problem === undefined) return undefined;
+  if (code === 0) return undefined;
   if (storage.directories.some((each) => `${test.command} ${output}`.includes(each)))
     return unchecked(ON_MOVING_STORAGE);
-  return /exit code/.test(problem)
+  return code !== undefined
     ? unready(`its test fails: ${line ?? problem}`)
     : unchecked(`its test has no result: ${problem}`);
 }
@@ -91,7 +91,7 @@ export async function checkConfiguration(
     const exports = variables.map(([name, value]) => `export ${name}=${quoteForShell(value)}`).join('\n');
     // The unit's variables must not reach a process that is still root.
     const command = ['/bin/sh', '-c', 'eval "$HOLDFAST_UNIT_VARIABLES"; exec "$@"', 'sh', ...test.command];
-    const { problem, output, ...rest } = await run(
+    const { code, problem, output, ...rest } = await run(
       runner,
       asUserOf(unit, command),
       { HOLDFAST_UNIT_VARIABLES: exports },
@@ -99,8 +99,7 @@ export async function checkConfiguration(
     );
     const [, address, errno] = BIND_FAILURE.exec(output) ?? [];
     // The test lacks the unit's capabilities, and a standby lacks the virtual IP.
-    if (problem === undefined || (address && (errno !== EADDRNOTAVAIL || isClusterAddress(address))))
-      continue;
+    if (code === 0 || (address && (errno !== EADDRNOTAVAIL || isClusterAddress(address)))) continue;
     const secrets = variables.flatMap(([, value]) =>
       value.length < SECRET_CHARS || value.startsWith('/') ? [] : value,
     );
@@ -108,7 +107,7 @@ export async function checkConfiguration(
       (text, secret) => text?.replaceAll(secret, '***'),
       rest.line,
     );
-    if (NOT_RUN.test(problem) || !/exit code/.test(problem))
+    if (code === undefined || NOT_RUN.includes(code))
       return unchecked(`${test.command[0]} has no result: ${line ?? problem}`);
     const later = { ...storage, directories: [...storage.directories, ...createdDirectories(unit)] };
     return judged(`its configuration test fails: ${line ?? problem}`, output, later);
@@ -176,12 +175,15 @@ async function run(
   command: readonly string[],
   environment: Readonly<Record<string, string>>,
   timeoutMs: number,
-): Promise<{ problem: string | undefined; line: string | undefined; output: string }> {
-  let output = '';
-  const onOutput = (text: string): void => {
-    output = text;
-  };
+): Promise<{
+  code: number | undefined;
+  problem: string | undefined;
+  line: string | undefined;
+  output: string;
+}> {
   const args = ['-c', 'exec "$@" 2>&1', 'sh', ...command];
-  const problem = await runner.run({ file: '/bin/sh', args, environment, timeoutMs, onOutput });
-  return { problem, line: errorLineIn(output.split('\n'), { orLast: true }), output };
+  const result = await runner.run({ file: '/bin/sh', args, environment, timeoutMs });
+  const { code, stdout: output } = result;
+  const line = errorLineIn(output.split('\n'), { orLast: true });
+  return { code, problem: processProblem(result), line, output };
 }

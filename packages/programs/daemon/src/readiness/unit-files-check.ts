@@ -6,7 +6,7 @@ import {
   neededFiles,
   type UnitProperties,
 } from '@holdfast/executor';
-import type { AlertRunner } from '@holdfast/ports';
+import type { ProcessRunner } from '@holdfast/ports';
 import {
   type AbsentStorage,
   type CheckResult,
@@ -20,6 +20,7 @@ import { appearsLater, isAbsence, isBelow, readStart } from './host-files.ts';
 /** Where systemd looks for a program without a directory. */
 const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 const LOOKUP_TIMEOUT_MS = 5000;
+const GETENT_NOT_FOUND = 2;
 const LOAD_PROBLEMS: Readonly<Record<string, string>> = {
   'not-found': 'does not exist',
   masked: 'is masked',
@@ -90,11 +91,11 @@ async function checkFile(
 
 /** Looks up users and groups for one round of checks. */
 export class Accounts {
-  readonly #runner: Pick<AlertRunner, 'run'>;
+  readonly #runner: Pick<ProcessRunner, 'run'>;
   readonly #local = new Map<string, Promise<string | undefined>>();
   readonly #results = new Map<string, CheckResult>();
 
-  constructor(runner: Pick<AlertRunner, 'run'>) {
+  constructor(runner: Pick<ProcessRunner, 'run'>) {
     this.#runner = runner;
   }
 
@@ -107,17 +108,17 @@ export class Accounts {
     const key = `${kind} ${name}`;
     if (!this.#results.has(key)) {
       const args = ['--', database, name];
-      const problem = await this.#runner.run({
+      const { code } = await this.#runner.run({
         file: 'getent',
         args,
         environment: {},
         timeoutMs: LOOKUP_TIMEOUT_MS,
       });
       const failure =
-        problem === 'exit code 2'
+        code === GETENT_NOT_FOUND
           ? unready(`the ${key} does not exist`)
           : unchecked(`the ${key} cannot be looked up`);
-      this.#results.set(key, problem === undefined ? undefined : failure);
+      this.#results.set(key, code === 0 ? undefined : failure);
     }
     return this.#results.get(key);
   }

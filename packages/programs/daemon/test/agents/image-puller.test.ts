@@ -10,7 +10,8 @@ function nodes(pull: () => Promise<string | undefined>) {
   const runner = {
     run: async ({ args = [] }: { readonly args?: readonly string[] }) => {
       calls.push(args.join(' '));
-      return args[0] === 'pull' ? pull() : 'no such image';
+      const error = args[0] === 'pull' ? await pull() : 'no such image';
+      return { code: error === undefined ? 0 : 125, stdout: '', stderr: error ?? '' };
     },
   };
   const unreachable = () => Promise.reject(new Error('no connection'));
@@ -35,7 +36,7 @@ test('repeated requests wait for the same pull', async () => {
 test('a failed pull is reported, and the next request tries again', async () => {
   const results = ['manifest unknown', undefined];
   const { n1 } = nodes(async () => results.shift());
-  expect(await n1.request(REQUEST)).toEqual({ state: 'failed', problem: 'manifest unknown' });
+  expect(await n1.request(REQUEST)).toEqual({ state: 'failed', problem: 'manifest unknown (exit code 125)' });
   expect(await n1.request(REQUEST)).toEqual({ state: 'present' });
 });
 

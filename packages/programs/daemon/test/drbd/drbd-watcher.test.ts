@@ -43,16 +43,13 @@ function watch(configuration: string, version = '8.4.11') {
       },
     },
     runner: {
-      run: async ({ file, onOutput }) => {
+      run: async ({ file }) => {
         if (file !== 'drbdsetup') {
-          onOutput?.(
-            `drbdsetup new-resource r0\ndrbdsetup new-peer r0 1 --fencing=${host.fencing}\n/bin/sh -c handler\n`,
-          );
-          return undefined;
+          const stdout = `drbdsetup new-resource r0\ndrbdsetup new-peer r0 1 --fencing=${host.fencing}\n/bin/sh -c handler\n`;
+          return { code: 0, stdout, stderr: '' };
         }
         host.runs += 1;
-        onOutput?.(host.isBroken ? '' : events());
-        return host.isBroken ? 'exit code 20' : undefined;
+        return { code: host.isBroken ? 20 : 0, stdout: host.isBroken ? '' : events(), stderr: '' };
       },
     },
     readProcDrbd: async () => (host.isLoaded ? procDrbd() : undefined),

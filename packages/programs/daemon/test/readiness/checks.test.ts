@@ -1,11 +1,11 @@
-import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { readUnits, type UnitProperties } from '@holdfast/executor';
 import { readConfiguration } from '@holdfast/formats';
-import type { AlertRunner } from '@holdfast/ports';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { HostProcessRunner } from '../../../../adapters/executor/src/programs/host-process-runner.ts';
+import { SpawnerClient } from '../../../../adapters/executor/src/spawner/spawner-client.ts';
 import { type AbsentStorage, unready } from '../../src/readiness/check-result.ts';
 import {
   type CheckRunners,
@@ -26,15 +26,13 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const NO_STORAGE: AbsentStorage = { directories: [], isAny: false, isAnywhere: false };
 const MOVING: AbsentStorage = { directories: ['/srv/moving'], isAny: true, isAnywhere: false };
 
-const runner: Pick<AlertRunner, 'run'> = {
-  run: ({ file, args = [], environment, onOutput }) =>
-    new Promise((resolve) => {
-      execFile(file, args, { env: { ...process.env, ...environment } }, (error, stdout) => {
-        onOutput?.(stdout);
-        resolve(error ? `exit code ${error.code}` : undefined);
-      });
-    }),
-};
+const spawner = new SpawnerClient({
+  baseEnvironment: { PATH: process.env.PATH ?? '' },
+  logger: { log: () => {} },
+});
+const runner = new HostProcessRunner({ spawner });
+beforeAll(() => runner.start());
+afterAll(() => runner.stop());
 
 const subjectOf = (rest: string) => subjectsOf(readConfiguration(`primitive web ${rest}`)).subjects[0]!;
 
@@ -120,9 +118,15 @@ describe('validate-all', () => {
     const subject = subjectOf(
       'systemd:web op validate-all command="echo no licence for $HOLDFAST_RESOURCE; false"',
     );
-    expect(await checkByCommand(subject, NO_STORAGE, { runner } as CheckRunners)).toEqual(
+    expect(await checkByCommand(subject, NO_STORAGE, { runner })).toEqual(
       unready('its test fails: no licence for web'),
     );
+  });
+
+  test('has no result if its command is killed, whatever that has printed', async () => {
+    const subject = subjectOf('systemd:web op validate-all command="echo exit code 1; kill -9 $$"');
+    const result = await checkByCommand(subject, NO_STORAGE, { runner });
+    expect(result?.state).toBe('unchecked');
   });
 });
 
