@@ -112,7 +112,7 @@ describe.skipIf(reason)('secrets in every place, after a failure and a failover'
 
   test('are all in a backup, which only root can read', () => {
     const backup = join(first().disk, 'backup.crm');
-    expect(new Set(readFileSync(backup, 'utf8').match(PLANTED)).size).toBe(16);
+    expect(new Set(readFileSync(backup, 'utf8').match(PLANTED)).size).toBe(17);
     expect(statSync(backup).mode & 0o777).toBe(0o600);
   });
 

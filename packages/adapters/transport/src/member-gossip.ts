@@ -90,8 +90,8 @@ export class MemberGossip {
   }
 
   /**
-   * When any stream of a peer fails, even a replaced one, gossipsub forgets the peer's subscriptions and closes its own
-   * half of the current stream. The peer subscribes again only on a new stream, and would get no gossip until then.
+   * When gossipsub cannot read a peer's current stream, it forgets the peer's subscriptions and closes only its own
+   * half of the stream. The peer subscribes again only on a new stream, and would get no gossip until then.
    */
   #resetAbandonedStreams(): void {
     for (const [peerId, stream] of this.#inbound) {

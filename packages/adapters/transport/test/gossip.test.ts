@@ -59,7 +59,7 @@ describe('gossip', () => {
     await proxy.stop();
   });
 
-  test('makes a peer subscribe again whose earlier connection fails after it has been replaced', async () => {
+  test('keeps a peer whose replaced stream fails, and makes it subscribe again if its current one does', async () => {
     const [first, second] = await dialOrder();
     const { transport, peer } = await startMember('a', { identity: second });
     transport.setPeers([{ ...peer, name: 'raw', peerId: first.peerId }]);
@@ -70,6 +70,10 @@ describe('gossip', () => {
     await pause(1500);
     expect(current.status).toBe('open');
     earlier.abort(new Error('the link has failed'));
+    await pause(1500);
+    expect([current.status, current.remoteWriteStatus]).toEqual(['open', 'writable']);
+    const oversizedLength = Uint8Array.of(0xff, 0xff, 0xff, 0x7f);
+    current.send(oversizedLength);
     await expect.poll(() => current.status, { timeout: 5000 }).toBe('reset');
   });
 

@@ -125,7 +125,7 @@ it('a monitor that keeps getting slower is reported with the time left, as a war
     'n1: a health agent reports #health-smart=yellow.',
   ]);
   expect(told.length).toBe(1);
-  expect(said.at(-1)).toEqual(expect.arrayContaining(textsOf(made)));
+  expect(said.at(-1)).toEqual(textsOf(made).map((text) => expect.objectContaining({ text })));
   expect(made.warnings().map(({ key }) => key)).toEqual(['n1 agent monitor of db', 'n1 #health-smart']);
   const [ratio, left] = made.families().map(({ samples }) => [...samples]);
   expect(ratio).toEqual([
@@ -188,8 +188,8 @@ it('disk latency is measured even while the store is idle', async () => {
 
 it('warnings from other nodes are included until those nodes fall silent', () => {
   const { made } = startMonitor();
-  made.onGossip('n2', WARNINGS_TOPIC, ['n2: the disk is full.', 7]);
-  made.onGossip('stranger', WARNINGS_TOPIC, ['buy this']);
+  made.onGossip('n2', WARNINGS_TOPIC, [{ key: 'disk', text: 'n2: the disk is full.' }, 7]);
+  made.onGossip('stranger', WARNINGS_TOPIC, [{ key: 'offer', text: 'buy this' }]);
   expect(textsOf(made)).toEqual(['n2: the disk is full.']);
   expect(made.warnings()).toMatchObject([{ code: 'EARLY_WARNING', nodes: ['n2'] }]);
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 4 * MINUTE_MS);

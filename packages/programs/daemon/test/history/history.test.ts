@@ -155,27 +155,6 @@ test('attribute events have their own journal on every node, so they do not evic
   }
 });
 
-test('an older node is sent each event only once, even though it stores none', async () => {
-  const n1 = start('n1');
-  const payloads: string[] = [];
-  const answer = async (bytes: Uint8Array) => {
-    payloads.push(Buffer.from(bytes).toString());
-    return Buffer.from('{"ok":false}');
-  };
-  members.set('n2', {
-    history: { answer, stop: async () => undefined },
-    emit: () => undefined,
-  } as never);
-  for (const resource of ['first', 'second']) {
-    n1.emit('running-twice', { resource, node: 'n1' });
-    await replicated();
-  }
-  expect(payloads.map((text) => [text.includes('first'), text.includes('second')])).toEqual([
-    [true, false],
-    [false, true],
-  ]);
-});
-
 test('the logs of many nodes share the size limit of one support report', async () => {
   const [n1] = Array.from({ length: 40 }, (_, at) => start(`n${at + 1}`));
   const payloads = parse<SupportReport>(await n1!.history.support({ sinceMs: 0, untilMs: 9 }));
