@@ -14,19 +14,20 @@ const LICENCE = /^(un)?licen[cs]e|^copying|^notice|^copyright/i;
  * @throws Error if a package has no licence text and therefore must not be redistributed
  */
 export function writeLicences(directory, packages) {
-  const lines = [];
+  // One version of a package may be installed in several places.
+  const lines = new Set();
   const { version } = JSON.parse(readFileSync(join(NODE_PACKAGE, 'package.json'), 'utf8'));
   copyTexts(NODE_PACKAGE, join(directory, 'node'), ['LICENSE']);
-  lines.push(`node ${version}: MIT, plus the licences of its components\n`);
+  lines.add(`node ${version}: MIT, plus the licences of its components\n`);
   for (const entry of packages) {
     const to = join(directory, directoryNameOf(entry));
     const source = textsOf(entry, packages);
     if (source) copyTexts(source.from, to, source.texts);
     else if (entry.license?.includes('Apache-2.0')) copyTexts(ROOT, to, ['LICENSE']);
     else throw new Error(`${entry.name} ${entry.version} (${entry.license}) has no licence text`);
-    lines.push(`${entry.name} ${entry.version}: ${entry.license}\n`);
+    lines.add(`${entry.name} ${entry.version}: ${entry.license}\n`);
   }
-  writeFileSync(join(directory, 'packages.txt'), lines.sort().join(''));
+  writeFileSync(join(directory, 'packages.txt'), [...lines].sort().join(''));
 }
 
 /**
