@@ -32,7 +32,8 @@ it.each([1, 2])(
     const { hostNames } = world.design;
     const nodesOf = (id: string) => hostNames.filter((name) => world.services.get(name)?.isActive(id));
     const before = SERVICES.map(nodesOf);
-    expect(before.flat()).toEqual(['n1', 'n2', 'n3', 'n1', 'n2', 'n3']);
+    // Which node gets which service depends on the order in which the nodes become ready.
+    expect(before.flat().sort()).toEqual(['n1', 'n1', 'n2', 'n2', 'n3', 'n3']);
     world.fencing.faults = { ...world.fencing.faults, failure: 1 };
     world.observeQuorum();
     world.powerOff('n3', 'power loss');
