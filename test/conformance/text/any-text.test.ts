@@ -127,7 +127,7 @@ async function expectStatusReadable(cluster: TextCluster): Promise<void> {
   const member = {
     seen: cluster.viewOf('n2'),
     audits: [],
-    links: () => [],
+    network: { links: () => [] },
     early: { families: () => [] },
     timing: SETTINGS,
     observers: { completeStatus: () => status },

@@ -1,13 +1,11 @@
 import { join } from 'node:path';
 import { EventSource, History } from '@holdfast/history';
-import type { TimelessInput } from '@holdfast/in-memory-cluster';
-import { CrmCluster, type InMemoryHost, overJson } from '@holdfast/in-memory-cluster';
+import { CrmCluster, type InMemoryHost, overJson, type TimelessInput } from '@holdfast/in-memory-cluster';
 import { HoldfastError } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import { type ApiRequest, type ApiResponse, errorResponse } from '@holdfast/protocol';
+import { type ApiRequest, type ApiResponse, type DaemonView, errorResponse } from '@holdfast/protocol';
 import { expect } from 'vitest';
 import { checkXmlCharacters } from '../../../packages/programs/daemon/src/control/xml-characters.ts';
-import { createClusterView } from '../../../packages/programs/daemon/src/lifecycle/cluster-view.ts';
+import { createDaemonView } from '../../../packages/programs/daemon/src/lifecycle/daemon-view.ts';
 import { createDaemonLogger } from '../../../packages/programs/daemon/src/logging/pino-logger.ts';
 
 /** An in-memory cluster whose agents print a given text, with the real log and history of its first node. */
@@ -64,12 +62,11 @@ export class TextCluster extends CrmCluster {
   }
 
   /** Returns the view from which a node serves Pacemaker's tools and the metrics. */
-  viewOf(name: string): Cluster {
-    return createClusterView({
+  viewOf(name: string): DaemonView {
+    return createDaemonView({
       first: { name, clusterName: 'small' },
       core: this.host(name).node,
       request: async (request: ApiRequest) => this.ask(request, name),
-      reach: () => [],
     } as never);
   }
 }

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { EMPTY_REVISIONED_CONFIGURATION, type RawElement } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
 import {
   type AlertTest,
+  type DaemonView,
   type Incident,
   type StatusWarning,
   statusWarning,
@@ -30,7 +30,7 @@ import { announceDeletion } from './deleted-alerts.ts';
 import { DeliveryQueue } from './delivery-queue.ts';
 
 export interface AlertDispatcherOptions {
-  readonly seen: Cluster;
+  readonly seen: DaemonView;
   readonly sender: AlertSender;
   readonly isLeader: () => boolean;
   /** Default: true. */

@@ -1,6 +1,7 @@
 import { BUILT_IN_ALERTS } from '@holdfast/model';
-import { type Cluster, nodeNumber, PACEMAKER_VERSION } from '@holdfast/pacemaker-tools';
+import { nodeNumber, PACEMAKER_VERSION } from '@holdfast/pacemaker-tools';
 import { outputTail, type ProcessRunner, processProblem } from '@holdfast/ports';
+import type { DaemonView } from '@holdfast/protocol';
 import { alertEnvironment } from './alert-environment.ts';
 import type { AlertEvent } from './alert-event.ts';
 import type { AlertTarget } from './alert-targets.ts';
@@ -8,7 +9,7 @@ import type { DeliveryAttempt } from './delivery-queue.ts';
 import type { Refusal } from './program/message.ts';
 
 export interface AlertSenderOptions {
-  readonly seen: Cluster;
+  readonly seen: DaemonView;
   readonly clusterName: string;
   readonly clusterUuid?: string;
   readonly runner: ProcessRunner;

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { RawElement } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
+import type { DaemonView } from '@holdfast/protocol';
 import { type AlertEvent, incidentAlert, nodeAlert } from './alert-event.ts';
 import type { AlertSender } from './alert-sender.ts';
 import { type AlertTarget, alertTargets } from './alert-targets.ts';
@@ -10,7 +10,11 @@ import { type AlertTarget, alertTargets } from './alert-targets.ts';
 export function announceDeletion(
   before: readonly AlertTarget[],
   alerts: readonly RawElement[],
-  { seen, sender, logger }: { readonly seen: Cluster; readonly sender: AlertSender; readonly logger: Logger },
+  {
+    seen,
+    sender,
+    logger,
+  }: { readonly seen: DaemonView; readonly sender: AlertSender; readonly logger: Logger },
 ): void {
   const remaining = alertTargets(alerts);
   for (const target of before) {

@@ -1,6 +1,5 @@
 import { reportsWithoutLeader } from '@holdfast/health';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { NodeReport, TypedEvent } from '@holdfast/protocol';
+import type { DaemonView, NodeReport, TypedEvent } from '@holdfast/protocol';
 import { type AlertFacts, nodeAlert } from './alert-event.ts';
 
 /** Delay before the check for missing nodes. Longer than an election or a restart of the leader. */
@@ -12,7 +11,7 @@ const DELAY_MS = 10_000;
  * missing nodes, and later their return.
  */
 export class LeaderlessWatch {
-  readonly #cluster: Cluster;
+  readonly #cluster: DaemonView;
   readonly #raise: (facts: AlertFacts) => void;
   readonly #delayMs: number;
   /** The incarnation of each node that was reported as lost. */
@@ -20,7 +19,7 @@ export class LeaderlessWatch {
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: {
-    readonly seen: Cluster;
+    readonly seen: DaemonView;
     readonly raise: (facts: AlertFacts) => void;
     /** @default 10,000 */
     readonly delayMs?: number;

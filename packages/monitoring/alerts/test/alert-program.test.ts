@@ -10,8 +10,8 @@ import { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { readConfiguration } from '@holdfast/formats';
 import type { ProcessRun, ProcessRunner } from '@holdfast/ports';
+import type { DaemonView } from '@holdfast/protocol';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
 import { SelfSignedCertificate } from '../../../programs/daemon/test/self-signed-certificate.ts';
 import { nodeAlert } from '../src/alert-event.ts';
 import { AlertSender } from '../src/alert-sender.ts';
@@ -89,7 +89,7 @@ test('the addresses that a mail server refuses reach the sender of the alert', a
       return { code, stdout, stderr };
     },
   } as ProcessRunner;
-  const seen = { self: 'n1' } as Cluster;
+  const seen = { self: 'n1' } as DaemonView;
   const sender = new AlertSender({ seen, clusterName: 'shop', runner, builtInProgram: PROGRAM });
   const statement = `alert a mail attributes server=127.0.0.1:${await listen(server)} to ops@example.com`;
   const [target] = alertTargets(readConfiguration(statement).alerts);

@@ -2,10 +2,10 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readConfiguration } from '@holdfast/formats';
+import type { DaemonView } from '@holdfast/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { HostProcessRunner } from '../../../adapters/executor/src/programs/host-process-runner.ts';
 import { SpawnerClient } from '../../../adapters/executor/src/spawner/spawner-client.ts';
-import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
 import { nodeAlert } from '../src/alert-event.ts';
 import { AlertSender } from '../src/alert-sender.ts';
 import { type AlertTarget, alertTargets } from '../src/alert-targets.ts';
@@ -19,7 +19,7 @@ const runner = new HostProcessRunner({ spawner });
 const builtInProgram = join(directory, 'built-in.mjs');
 const seen = { self: 'n1', nodes: () => [], configuration: () => ({ configuration: readConfiguration('') }) };
 const sender = new AlertSender({
-  seen: seen as unknown as Cluster,
+  seen: seen as unknown as DaemonView,
   clusterName: 'shop',
   runner,
   builtInProgram,

@@ -1,8 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { ConfigurationDraft, commitEdit } from '@holdfast/formats';
 import { type Configuration, changeToJson, HoldfastError } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { ApiRequest, ApiResponse, DrillAuthor, StatusReport } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse, DaemonView, DrillAuthor, StatusReport } from '@holdfast/protocol';
 
 /** Errors worth retrying, caused by a leader change or a concurrent request. */
 const TRANSIENT_ERRORS: ReadonlySet<string> = new Set([
@@ -16,10 +15,10 @@ const RETRY_DELAY_MS = 500;
 
 /** Sends a drill's requests to the cluster on behalf of its author, retrying across leader changes. */
 export class DrillActions {
-  readonly #cluster: Cluster;
+  readonly #cluster: DaemonView;
   readonly #by: DrillAuthor;
 
-  constructor(cluster: Cluster, by: DrillAuthor) {
+  constructor(cluster: DaemonView, by: DrillAuthor) {
     this.#cluster = cluster;
     this.#by = by;
   }
@@ -38,7 +37,7 @@ export class DrillActions {
 
   /** Returns the cluster's time, in epoch milliseconds. */
   timeMs(): number {
-    return this.#cluster.timeMs?.() ?? Date.now();
+    return this.#cluster.timeMs();
   }
 
   status(): Promise<StatusReport> {

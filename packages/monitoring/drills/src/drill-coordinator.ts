@@ -1,9 +1,9 @@
 import { ConfigurationDraft, movesOf } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger, ProcessRunner, Transport } from '@holdfast/ports';
 import {
   type ApiResponse,
+  type DaemonView,
   DRILL_PROTOCOL,
   type DrillAnswer,
   type DrillAuthor,
@@ -26,7 +26,7 @@ import { prepareDrill } from './prepare-drill.ts';
 import { probeOf, shownProbe } from './probes.ts';
 
 export interface DrillCoordinatorOptions {
-  readonly seen: Cluster;
+  readonly seen: DaemonView;
   readonly isLeader: () => boolean;
   /** Sends a request to another node. Rejects on timeout. */
   readonly request: Transport['request'];
@@ -255,7 +255,7 @@ export class DrillCoordinator {
   }
 
   #timeMs(): number {
-    return this.#options.seen.timeMs?.() ?? Date.now();
+    return this.#options.seen.timeMs();
   }
 
   /** Starts a scheduled drill if it is due. Returns whether it started. */

@@ -5,12 +5,12 @@ import {
   type RevisionedConfiguration,
   revisionedConfiguration,
 } from '@holdfast/model';
-import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
-import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
+import type { ApiRequest, ApiResponse, DaemonView, StatusReport } from '@holdfast/protocol';
 
 /** A fake cluster that stores a configuration but never starts or moves resources. */
-export class FakeCluster implements Cluster {
+export class FakeCluster implements DaemonView {
   readonly self = 'n1';
+  readonly name = 'demo';
   /** The configuration changes that were requested. */
   readonly changes: unknown[] = [];
   failures: readonly { readonly resource: string; readonly atMs: number }[] = [];
@@ -34,6 +34,10 @@ export class FakeCluster implements Cluster {
   /** Makes this node see the stale configuration `known` until its next request to the leader. */
   setStaleConfiguration(known: RevisionedConfiguration): void {
     this.#stale = known;
+  }
+
+  timeMs() {
+    return Date.now();
   }
 
   attributesOf() {

@@ -1,10 +1,8 @@
 import type { AlertFacts } from '@holdfast/alerts';
-import type { MetricFamily } from '@holdfast/metrics';
-import { measuredStore } from '@holdfast/metrics';
+import { type MetricFamily, measuredStore } from '@holdfast/metrics';
 import { ConfigurationFacts } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
-import type { LinkQuality, StatusWarning } from '@holdfast/protocol';
+import type { DaemonView, LinkQuality, StatusWarning } from '@holdfast/protocol';
 import { LinkMonitor, type LinkMonitorOptions } from './link-monitor.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
 import {
@@ -22,7 +20,7 @@ export const WARNINGS_TOPIC = 'warnings';
 
 export interface EarlyWarningOptions extends MeasurementOptions, LinkMonitorOptions {
   /** A function, because the cluster is created after the agent runner and store that this monitor wraps. */
-  readonly seen: () => Cluster;
+  readonly seen: () => DaemonView;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly raise: (facts: AlertFacts) => void;
 }

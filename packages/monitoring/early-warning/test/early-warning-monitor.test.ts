@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
 import type { AgentRun, Store } from '@holdfast/ports';
+import type { DaemonView } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
 import { GOSSIP_TOPICS } from '../../../programs/daemon/src/lifecycle/gossip-topics.ts';
 import { EarlyWarningMonitor, WARNINGS_TOPIC } from '../src/early-warning-monitor.ts';
 
@@ -59,7 +59,7 @@ function startMonitor(
       attributes = { ...attributes, [request.name]: request.value };
       return { ok: true, value: null };
     },
-  } as unknown as Cluster;
+  } as unknown as DaemonView;
   const made = new EarlyWarningMonitor({
     links: () => [],
     nowMs: () => performance.now(),

@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import type { Cluster } from '@holdfast/pacemaker-tools';
+import type { DaemonView } from '@holdfast/protocol';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { linkMetrics } from '../../metrics/src/link-metrics.ts';
 import { EarlyWarningMonitor, WARNINGS_TOPIC } from '../src/early-warning-monitor.ts';
@@ -45,7 +45,7 @@ class Receiver {
       stateDir: tmpdir(),
       links: () => peers.flatMap((peer) => [0, 1].map((link) => ({ ...state, peer, link }))),
       nowMs: () => this.#nowMs,
-      seen: () => ({ self: 'n1', nodes, attributesOf: () => ({}) }) as unknown as Cluster,
+      seen: () => ({ self: 'n1', nodes, attributesOf: () => ({}) }) as unknown as DaemonView,
       publish: (_topic, payload) => this.published.push(payload),
       raise: ({ text }) => this.alerts.push(text),
     });

@@ -1,10 +1,9 @@
 import { privateAttribute, replicaReportFromText, replicationRecordName } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { StatusReport } from '@holdfast/protocol';
+import type { DaemonView, StatusReport } from '@holdfast/protocol';
 import type { Replication, ServiceView } from './health-check.ts';
 
 /** Builds the view from local state, so that no health check waits for a peer. Null if not a member. */
-export async function viewOfServices(cluster: Cluster | undefined): Promise<ServiceView | null> {
+export async function viewOfServices(cluster: DaemonView | undefined): Promise<ServiceView | null> {
   const response = await cluster?.request({ kind: 'status', ofSelf: true });
   if (!cluster || !response?.ok) return null;
   const attributes = cluster.attributesOf(cluster.self);

@@ -4,8 +4,8 @@ import {
   replicaReportToText,
   replicationRecordName,
 } from '@holdfast/model';
+import type { DaemonView } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
 import { viewOfServices } from '../src/service-view.ts';
 
 /** Returns the lag that load balancer checks use for a replica with the given report. */
@@ -15,7 +15,7 @@ async function lagOf(report: Partial<CopyReport>): Promise<number | null | undef
     self: 'n1',
     request: async () => ({ ok: true, value: {} }),
     attributesOf: () => ({ [privateAttribute(replicationRecordName('db'))]: text }),
-  } as unknown as Cluster;
+  } as unknown as DaemonView;
   return (await viewOfServices(cluster))?.replicationOf('db')?.lagBytes;
 }
 

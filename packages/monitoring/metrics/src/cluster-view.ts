@@ -1,11 +1,10 @@
 import type { ConfigurationFacts } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState } from '@holdfast/ports';
-import type { StatusReport } from '@holdfast/protocol';
+import type { DaemonView, StatusReport } from '@holdfast/protocol';
 
 /** A consistent snapshot of the cluster, from which one scrape is served. */
 export interface ClusterView {
-  readonly cluster: Cluster;
+  readonly cluster: DaemonView;
   readonly facts: ConfigurationFacts;
   readonly status: StatusReport;
   /** This node's links to its peers. */

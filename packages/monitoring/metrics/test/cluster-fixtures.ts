@@ -1,7 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import { revisionedConfiguration } from '@holdfast/model';
-import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
-import type { Cluster } from '../../../compat/pacemaker-tools/src/cluster.ts';
+import type { CopyReport, DaemonView, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import { parseLocalConfiguration } from '../../../programs/daemon/src/configuration/local-configuration.ts';
 import { DaemonMetrics, type MeasuredMember } from '../../../programs/daemon/src/lifecycle/daemon-metrics.ts';
 
@@ -64,10 +63,12 @@ export interface ClusterFixture {
 }
 
 /** Builds a fixed view of a cluster as node n1 sees it. */
-export function clusterOf({ status, configuration = '', attributes = {} }: ClusterFixture): Cluster {
+export function clusterOf({ status, configuration = '', attributes = {} }: ClusterFixture): DaemonView {
   const state = revisionedConfiguration(readConfiguration(configuration), 1);
   return {
     self: 'n1',
+    name: 'demo',
+    timeMs: () => Date.now(),
     nodes: () => status.nodes.map(({ name }) => ({ name, online: true })),
     configuration: () => state,
     attributesOf: (name) => (name === 'n1' ? attributes : {}),
@@ -83,7 +84,7 @@ export function memberOf(facts: ClusterFixture): MeasuredMember {
     seen: clusterOf(facts),
     audits: [audit],
     timing: { detectionTimeoutMs: 1000 },
-    links: () => [link],
+    network: { links: () => [link] },
     early: { families: () => [] },
     observers: { completeStatus: (status) => status },
   };

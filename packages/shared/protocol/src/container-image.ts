@@ -20,6 +20,3 @@ export interface ImageReport {
 
 /** How long a node may take to pull an image. Milliseconds. */
 export const IMAGE_PULL_TIMEOUT_MS = 30 * 60_000;
-
-/** The request protocol for pulling an image on another node: ImageRequest, ImageReport. */
-export const IMAGE_PROTOCOL = '/holdfast/image/1';

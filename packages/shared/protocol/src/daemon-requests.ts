@@ -124,9 +124,6 @@ export interface AgentDescription {
   readonly reads: readonly string[];
 }
 
-/** The request protocol for querying another node's agents: AgentsRequest, AgentsReport. */
-export const AGENTS_PROTOCOL = '/holdfast/agents/1';
-
 /** Body of POST /v1/alert-test. */
 export interface AlertTestRequest {
   /** Id of an alert. @default all */
@@ -228,9 +225,6 @@ export interface MachineReport extends MachineFacts {
   /** Maximum error of `clockAheadMs`: half the round-trip time. Milliseconds. */
   readonly clockErrorMs: number;
 }
-
-/** The request protocol for querying another node's host information: MachinesRequest, MachineFacts. */
-export const MACHINE_PROTOCOL = '/holdfast/machine/1';
 
 /** Body of POST /v1/development: the nodes whose frames this daemon drops, in both directions. */
 export interface DevelopmentRequest {

@@ -19,6 +19,3 @@ export interface DatabaseSetupReport {
 
 /** How long one step may take. Milliseconds. */
 export const DATABASE_SETUP_TIMEOUT_MS = 50_000;
-
-/** The request protocol for a step on another node: DatabaseSetupRequest, DatabaseSetupReport. */
-export const DATABASE_SETUP_PROTOCOL = '/holdfast/database-setup/1';

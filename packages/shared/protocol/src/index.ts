@@ -12,6 +12,7 @@ export type * from './control-api.ts';
 export type * from './control-bodies.ts';
 export * from './control-paths.ts';
 export * from './daemon-requests.ts';
+export * from './daemon-view.ts';
 export * from './dashboard-auth.ts';
 export * from './database-setup.ts';
 export type * from './dlm.ts';

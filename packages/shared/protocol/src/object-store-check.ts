@@ -22,6 +22,3 @@ export interface StoreTrialsReport {
   /** Voters that did not respond, because they are unreachable. */
   readonly unheard: readonly string[];
 }
-
-/** The request protocol for running the object store test on a voter: StoreTrialRequest, StoreTrial. */
-export const STORE_TRIAL_PROTOCOL = '/holdfast/witness-store/1';

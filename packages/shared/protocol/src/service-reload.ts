@@ -14,6 +14,3 @@ export interface ReloadReport {
 
 /** How long a service may take to reload. Milliseconds. */
 export const RELOAD_TIMEOUT_MS = 60_000;
-
-/** The request protocol for a reload on another node: ReloadRequest, ReloadReport. */
-export const RELOAD_PROTOCOL = '/holdfast/reload/1';

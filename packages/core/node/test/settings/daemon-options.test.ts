@@ -1,9 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ApiRequest, CONTROL_PATHS, type TypedEvent } from '@holdfast/protocol';
+import { type ApiRequest, CONTROL_PATHS, type DaemonView, type TypedEvent } from '@holdfast/protocol';
 import { afterEach, beforeEach, vi } from 'vitest';
-import type { Cluster } from '../../../../compat/pacemaker-tools/src/cluster.ts';
 import { AlertDispatcher } from '../../../../monitoring/alerts/src/alert-dispatcher.ts';
 import { AlertSender } from '../../../../monitoring/alerts/src/alert-sender.ts';
 import { IncidentManager } from '../../../../monitoring/alerts/src/incidents/incident-manager.ts';
@@ -28,7 +27,7 @@ afterEach(() => {
 
 const ignore = () => undefined;
 
-function seenOn(cluster: ObservedCluster): Cluster {
+function seenOn(cluster: ObservedCluster): DaemonView {
   const request = async (sent: ApiRequest) => {
     const id = cluster.request('n1', sent);
     cluster.run(2000, () => cluster.answers.has(id));
@@ -42,7 +41,7 @@ function seenOn(cluster: ObservedCluster): Cluster {
     status: async () => cluster.status(),
     timeMs: () => EPOCH_MS + cluster.nowMs,
     request,
-  } as unknown as Cluster;
+  } as unknown as DaemonView;
 }
 
 /** Returns whether an incident is open 20 seconds after a change that causes a problem. */

@@ -8,9 +8,9 @@ import {
   reportsWithoutLeader,
 } from '@holdfast/health';
 import { type Configuration, ConfigurationFacts, HoldfastError } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
 import {
+  type DaemonView,
   type Incident,
   reportedId,
   type StatusReport,
@@ -26,7 +26,7 @@ import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';
 import type { ClusterOutage } from './outage-detector.ts';
 
 export interface IncidentManagerOptions {
-  readonly seen: Pick<Cluster, 'self' | 'configuration' | 'request' | 'timeMs'>;
+  readonly seen: Pick<DaemonView, 'self' | 'configuration' | 'request' | 'timeMs'>;
   readonly delivery: IncidentDelivery;
   /** The warnings that the daemon adds to the leader's status. */
   readonly warnings: () => readonly StatusWarning[];
@@ -256,7 +256,7 @@ export class IncidentManager {
   }
 
   #moment(): Moment {
-    return { nowMs: performance.now(), wallMs: this.#options.seen.timeMs?.() ?? Date.now() };
+    return { nowMs: performance.now(), wallMs: this.#options.seen.timeMs() };
   }
 
   #resign(): void {

@@ -1,7 +1,40 @@
+import { codec } from '@holdfast/model';
 import type { AgentDescription, AgentsReport, AgentsRequest, UnreadableAgent } from '@holdfast/protocol';
+import { knownEntries } from '../peers/peer-json.ts';
+import type { PeerService, PeerServiceClient, PeerServices } from '../peers/peer-services.ts';
+
+const { anything, flag, lenient, list, nullable, optional, string, text } = codec;
+
+const MAX_AGENTS = 1000;
+const REQUEST = lenient({ agents: list(text, MAX_AGENTS), describe: optional(flag), check: optional(flag) });
+const REPORT = lenient({
+  node: text,
+  missing: list(text),
+  descriptions: optional(list(anything)),
+  unreadable: optional(list(anything)),
+});
+const DESCRIPTION = lenient({ agent: text, metadata: nullable(string(0, Infinity)), reads: list(text) });
+const UNREADABLE = lenient({ agent: text, node: text, problem: text, cannotRun: flag });
+
+const SERVICE: PeerService<AgentsRequest, AgentsReport> = {
+  protocol: '/holdfast/agents/1',
+  request: REQUEST,
+  response: {
+    decode(json, depth) {
+      const { node, missing, descriptions = [], unreadable = [] } = REPORT.decode(json, depth);
+      return {
+        node,
+        missing,
+        descriptions: knownEntries(DESCRIPTION, descriptions),
+        unreadable: knownEntries(UNREADABLE, unreadable),
+      };
+    },
+  },
+  // A user is waiting and can do without the result. A check outlasts the two attempts at a fence agent that hangs.
+  timeoutMs: ({ check }) => (check ? 15_000 : 3000),
+};
 
 export interface AgentDirectoryOptions {
-  readonly node: string;
   /** Returns those of the given agents that are not installed on this host. */
   readonly missing: (agents: readonly string[]) => readonly string[] | Promise<readonly string[]>;
   /** Returns the metadata of agents installed on this host. */
@@ -15,8 +48,6 @@ export interface AgentDirectoryOptions {
   readonly installed: () => readonly string[];
   /** Returns the names of the other nodes. */
   readonly others: () => readonly string[];
-  /** Queries another node. Rejects if it does not respond. */
-  readonly queryPeer: (member: string, request: AgentsRequest) => Promise<AgentsReport>;
 }
 
 interface CacheEntry {
@@ -27,26 +58,23 @@ interface CacheEntry {
 /** How long metadata from other nodes is cached. It must expire, as only local changes can be detected. */
 const CACHE_MS = 10 * 60_000;
 
-interface PeerReports {
-  readonly reports: readonly AgentsReport[];
-  readonly unheard: readonly string[];
-}
-
-const NO_REPORTS: PeerReports = { reports: [], unheard: [] };
-
 /** Looks up agent metadata on this host, and on other nodes for agents that are not installed here. */
 export class AgentDirectory {
   readonly #options: AgentDirectoryOptions;
   readonly #remoteCache = new Map<string, CacheEntry>();
+  readonly #node: string;
+  readonly #client: PeerServiceClient<AgentsRequest, AgentsReport>;
 
-  constructor(options: AgentDirectoryOptions) {
+  constructor(services: PeerServices, options: AgentDirectoryOptions) {
     this.#options = options;
+    this.#node = services.self;
+    this.#client = services.offer(SERVICE, (request) => this.#ofThisHost(request));
   }
 
   /** Reports on the agents of this host only. */
-  async ofThisMachine({ agents, describe = false, check = false }: AgentsRequest): Promise<AgentsReport> {
-    const { node, missing } = this.#options;
-    const report = { node, missing: await missing(agents) };
+  async #ofThisHost({ agents, describe = false, check = false }: AgentsRequest): Promise<AgentsReport> {
+    const node = this.#node;
+    const report = { node, missing: await this.#options.missing(agents) };
     if (!describe && !check) return report;
     // Concurrent requests share one run of each agent.
     const [descriptions, failures] = await Promise.all([
@@ -60,14 +88,14 @@ export class AgentDirectory {
   /** Reports on this host's agents and, with `describe`, fetches missing metadata from other nodes. */
   async ofCluster(request: AgentsRequest): Promise<AgentsReport> {
     if (request.check) return this.#checkEverywhere(request);
-    const own = await this.ofThisMachine(request);
+    const own = await this.#ofThisHost(request);
     if (!request.describe) return own;
     const wanted = own.missing.filter((agent) => /^(ocf|stonith):/.test(agent));
     const cached = wanted.flatMap((agent) => this.#cached(agent) ?? []);
     const found = new Map(cached.map((each) => [each.agent, each]));
     const agents = wanted.filter((agent) => !found.has(agent));
-    const { reports, unheard } =
-      agents.length === 0 ? NO_REPORTS : await this.#queryPeers({ agents, describe: true }, 'descriptions');
+    const others = agents.length === 0 ? [] : this.#options.others();
+    const { responses: reports, unheard } = await this.#client.askAll(others, { agents, describe: true });
     const remote = reports.flatMap(({ unreadable = [] }) => unreadable);
     for (const each of reports.flatMap(({ descriptions = [] }) => descriptions)) {
       found.set(each.agent, each);
@@ -86,24 +114,10 @@ export class AgentDirectory {
   }
 
   async #checkEverywhere(request: AgentsRequest): Promise<AgentsReport> {
-    const [own, { reports, unheard }] = await Promise.all([
-      this.ofThisMachine(request),
-      this.#queryPeers({ agents: request.agents, check: true }, 'unreadable'),
+    const [own, { responses: reports, unheard }] = await Promise.all([
+      this.#ofThisHost(request),
+      this.#client.askAll(this.#options.others(), { agents: request.agents, check: true }),
     ]);
     return { ...own, unheard, unreadable: [own, ...reports].flatMap(({ unreadable = [] }) => unreadable) };
-  }
-
-  /** Queries the other nodes. One whose version does not report the field `needed` counts as unheard. */
-  async #queryPeers(request: AgentsRequest, needed: keyof AgentsReport): Promise<PeerReports> {
-    const { others, queryPeer } = this.#options;
-    const reports: AgentsReport[] = [];
-    const unheard: string[] = [];
-    const queries = others().map(async (member) => {
-      const report = await queryPeer(member, request).catch(() => undefined);
-      if (report?.[needed] === undefined) unheard.push(member);
-      else reports.push(report);
-    });
-    await Promise.all(queries);
-    return { reports, unheard: unheard.sort() };
   }
 }

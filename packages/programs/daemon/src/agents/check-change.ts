@@ -18,7 +18,7 @@ import {
 /** The node operations that the agent check needs. */
 export interface ChangeCheckHost {
   request(request: ApiRequest): Promise<ApiResponse>;
-  agents(request: AgentsRequest): Promise<AgentsReport>;
+  readonly services: { readonly agents: { ofCluster(request: AgentsRequest): Promise<AgentsReport> } };
 }
 
 /**
@@ -39,7 +39,7 @@ export async function withAgentCheck(
   const before: Configuration = now.configuration;
   const next: Configuration = { ...before, ...after?.configuration };
   const users = namedAgents(next);
-  const { descriptions = [], unreadable = [] } = await host.agents({
+  const { descriptions = [], unreadable = [] } = await host.services.agents.ofCluster({
     agents: [...users.keys()],
     describe: true,
   });

@@ -1,14 +1,15 @@
-import { HoldfastError, OCF } from '@holdfast/model';
-import { ACTION_REFUSALS, type Cluster, localAttributes } from '@holdfast/pacemaker-tools';
+import { codec, HoldfastError, OCF } from '@holdfast/model';
+import { ACTION_REFUSALS, localAttributes } from '@holdfast/pacemaker-tools';
 import { READING_SETUP_STEPS } from '@holdfast/ports';
 import {
   DATABASE_SETUP_TIMEOUT_MS,
+  type DaemonView,
   type DatabaseSetupReport,
   type DatabaseSetupRequest,
 } from '@holdfast/protocol';
 import { RequestFields } from '../control/request-fields.ts';
-import { encodeJson } from '../join/join-requests.ts';
-import { readPeerObject } from '../member/peer-json.ts';
+import type { AgentActions } from '../lifecycle/daemon-view.ts';
+import type { PeerService, PeerServiceClient, PeerServices } from '../peers/peer-services.ts';
 
 /** Parses the body of a request for a step. @throws HoldfastError REQUEST_INVALID */
 export function readSetupRequest(body: unknown): DatabaseSetupRequest {
@@ -31,33 +32,33 @@ export function readSetupRequest(body: unknown): DatabaseSetupRequest {
   };
 }
 
+const { lenient, optional, string, where } = codec;
+const output = optional(string(0, Infinity));
+
+const SERVICE: PeerService<DatabaseSetupRequest, DatabaseSetupReport> = {
+  protocol: '/holdfast/database-setup/1',
+  request: { decode: readSetupRequest },
+  response: where(
+    lenient({ output, problem: output }),
+    (each) => (each.output ?? each.problem) !== undefined,
+  ),
+  timeoutMs: () => DATABASE_SETUP_TIMEOUT_MS + 3000,
+};
+
 /** Runs the steps with which the `db` commands create and configure a database, on any node. */
 export class DatabaseSetup {
-  readonly #cluster: () => Cluster;
-  readonly #queryPeer: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
+  readonly #cluster: DaemonView & AgentActions;
+  readonly #client: PeerServiceClient<DatabaseSetupRequest, DatabaseSetupReport>;
   /** The step of an interrupted command continues, and must end before that of the repeated command begins. */
   #last: Promise<unknown> = Promise.resolve();
 
-  /** @param queryPeer rejects if the node does not respond */
-  constructor(cluster: () => Cluster, queryPeer: (member: string, bytes: Uint8Array) => Promise<Uint8Array>) {
+  constructor(services: PeerServices, cluster: DaemonView & AgentActions) {
     this.#cluster = cluster;
-    this.#queryPeer = queryPeer;
+    this.#client = services.offer(SERVICE, (request) => this.#enqueue(request));
   }
 
   async request(request: DatabaseSetupRequest): Promise<DatabaseSetupReport> {
-    if (request.node === this.#cluster().self) return this.#enqueue(request);
-    try {
-      const { output, problem } = readPeerObject(await this.#queryPeer(request.node, encodeJson(request)));
-      if (typeof output === 'string') return { output };
-      return { problem: typeof problem === 'string' ? problem : 'its version cannot set up a database' };
-    } catch {
-      return { problem: 'the node did not respond' };
-    }
-  }
-
-  /** Handles a peer's request. @throws HoldfastError FRAME_MALFORMED, REQUEST_INVALID */
-  async handleRequest(bytes: Uint8Array): Promise<Uint8Array> {
-    return encodeJson(await this.#enqueue(readSetupRequest(readPeerObject(bytes))));
+    return (await this.#client.ask(request.node, request)) ?? { problem: 'the node did not respond' };
   }
 
   #enqueue(request: DatabaseSetupRequest): Promise<DatabaseSetupReport> {
@@ -67,7 +68,7 @@ export class DatabaseSetup {
   }
 
   async #run({ engine, resource, step, parameters }: DatabaseSetupRequest): Promise<DatabaseSetupReport> {
-    const cluster = this.#cluster();
+    const cluster = this.#cluster;
     const agent = { class: 'ocf', provider: 'holdfast', type: engine };
     const timeoutMs = DATABASE_SETUP_TIMEOUT_MS;
     const attributes = {
@@ -77,7 +78,7 @@ export class DatabaseSetup {
     };
     const reading = READING_SETUP_STEPS.find((each) => each === step);
     const result = reading
-      ? await cluster.runAgent?.({
+      ? await cluster.runAgent({
           ...agent,
           resource,
           operation: 'setup',
@@ -86,15 +87,15 @@ export class DatabaseSetup {
           timeoutMs,
           attributes: { ...attributes, ...parameters, step: reading },
         })
-      : await cluster.changeResource?.({
+      : await cluster.changeResource({
           action: step === 'prepare' ? 'prepare' : 'setup',
           resource: { id: resource, ...agent },
           attributes,
           arguments: { ...parameters, step },
           timeoutMs,
         });
-    if (result && 'refusal' in result) return { problem: ACTION_REFUSALS[result.refusal] };
-    if (result?.rcCode === OCF.ok && result.output) return { output: result.output.trim() };
-    return { problem: result?.exitReason ?? `the agent exited with code ${result?.rcCode}` };
+    if ('refusal' in result) return { problem: ACTION_REFUSALS[result.refusal] };
+    if (result.rcCode === OCF.ok && result.output) return { output: result.output.trim() };
+    return { problem: result.exitReason ?? `the agent exited with code ${result.rcCode}` };
   }
 }

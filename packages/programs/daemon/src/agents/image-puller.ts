@@ -1,3 +1,4 @@
+import { codec } from '@holdfast/model';
 import { type ProcessRunner, processProblem } from '@holdfast/ports';
 import {
   IMAGE_PULL_TIMEOUT_MS,
@@ -6,15 +7,11 @@ import {
   type ImageRequest,
 } from '@holdfast/protocol';
 import { RequestFields } from '../control/request-fields.ts';
-import { encodeJson } from '../join/join-requests.ts';
-import { readPeerObject } from '../member/peer-json.ts';
+import type { PeerService, PeerServiceClient, PeerServices } from '../peers/peer-services.ts';
 
 export interface ImagePullerOptions {
-  readonly self: string;
   /** Runs programs in the environment of the resource agents, so that both use the same storage and credentials. */
   readonly runner: Pick<ProcessRunner, 'run'>;
-  /** Queries another node. Rejects if it does not respond. */
-  readonly queryPeer: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
   /** How long a request waits for a pull before it reports `pulling`. @default 2000 */
   readonly waitMs?: number;
 }
@@ -34,33 +31,31 @@ export function readImageRequest(body: unknown): ImageRequest {
   };
 }
 
+const { lenient, oneOf, optional, string } = codec;
+
+const SERVICE: PeerService<ImageRequest, ImageReport> = {
+  protocol: '/holdfast/image/1',
+  request: { decode: readImageRequest },
+  response: lenient({ state: oneOf('present', 'pulling', 'failed'), problem: optional(string(0, Infinity)) }),
+  timeoutMs: () => 6000,
+};
+
 /** Pulls container images outside any transition, so that a download never delays recovery. */
 export class ImagePuller {
   readonly #options: ImagePullerOptions;
   /** The pulls in progress. A result is not kept, because the image may be published or removed at any time. */
   readonly #running = new Map<string, Promise<ImageReport>>();
+  readonly #client: PeerServiceClient<ImageRequest, ImageReport>;
 
-  constructor(options: ImagePullerOptions) {
+  constructor(services: PeerServices, options: ImagePullerOptions) {
     this.#options = options;
+    this.#client = services.offer(SERVICE, (request) => this.#onThisHost(request));
   }
 
   /** Starts or awaits a pull on the node that the request names. */
   async request(request: ImageRequest): Promise<ImageReport> {
-    const { self, queryPeer } = this.#options;
-    if (request.node === self) return this.#onThisHost(request);
-    try {
-      const { state, problem } = readPeerObject(await queryPeer(request.node, encodeJson(request)));
-      if (state === 'present' || state === 'pulling') return { state };
-      if (state === 'failed') return { state, problem: String(problem) };
-      return { state: 'unknown', problem: 'the version on that node cannot pull images in advance' };
-    } catch {
-      return { state: 'unknown', problem: 'the node did not respond' };
-    }
-  }
-
-  /** Handles a peer's request. @throws HoldfastError FRAME_MALFORMED, REQUEST_INVALID */
-  async handleRequest(bytes: Uint8Array): Promise<Uint8Array> {
-    return encodeJson(await this.#onThisHost(readImageRequest(readPeerObject(bytes))));
+    const report = await this.#client.ask(request.node, request);
+    return report ?? { state: 'unknown', problem: 'the node did not respond' };
   }
 
   #onThisHost(request: ImageRequest): Promise<ImageReport> {

@@ -235,7 +235,7 @@ function givenSettings(json: object, fields: object, place = ''): object {
 
 type Timing = MemberTiming & { readonly silenceToleranceMs: number };
 
-function readTiming(given: Readonly<Record<keyof Timing, number | undefined>>): Timing {
+function readTiming(given: Partial<Timing>): Timing {
   const { heartbeatIntervalMs: usualMs, detectionTimeoutMs: defaultMs } = DEFAULT_TIMING;
   const { detectionTimeoutMs = defaultMs } = given;
   const fits = (intervalMs: number): boolean => detectionTimeoutMs >= 4 * intervalMs;

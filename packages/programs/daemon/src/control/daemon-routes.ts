@@ -1,7 +1,6 @@
-import type { History } from '@holdfast/history';
-import { JsonText } from '@holdfast/history';
+import { type History, JsonText } from '@holdfast/history';
 import { COST_KINDS, HoldfastError, StreamableConfiguration } from '@holdfast/model';
-import { currentState } from '@holdfast/pacemaker-tools';
+import { currentState, lastChangeIn } from '@holdfast/pacemaker-tools';
 import {
   type AgentsReport,
   type ApiRequest,
@@ -91,14 +90,17 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       };
       if (query.secrets) await access.require(peer, 'read', 'check the secrets of the nodes');
       if (query.inspect !== undefined) await access.require(peer, 'read', 'inspect the data of a database');
-      return { ok: true, value: await membership.running.machines(query) };
+      return { ok: true, value: await membership.running.services.machines.ofCluster(query) };
     },
     [CONTROL_PATHS.witnessStore]: async (body) => {
       const fields = new RequestFields(body);
       const key = { ...fields.optionalText('keyId'), ...fields.optionalText('secret') };
       return {
         ok: true,
-        value: await membership.running.checkObjectStore({ store: fields.text('store'), ...key }),
+        value: await membership.running.services.objectStores.ofVoters({
+          store: fields.text('store'),
+          ...key,
+        }),
       };
     },
     [CONTROL_PATHS.state]: (_, { peer }) => clusterState(parts, peer),
@@ -122,20 +124,20 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     [CONTROL_PATHS.development]: async (body) => handleDevelopment(parts, new RequestFields(body)),
     [CONTROL_PATHS.images]: async (body) => ({
       ok: true,
-      value: await membership.running.pullImage(readImageRequest(body)),
+      value: await membership.running.services.images.request(readImageRequest(body)),
     }),
     [CONTROL_PATHS.reload]: async (body) => ({
       ok: true,
-      value: await membership.running.reload(readReloadRequest(body)),
+      value: await membership.running.services.reloads.request(readReloadRequest(body)),
     }),
     [CONTROL_PATHS.databaseSetup]: async (body) => ({
       ok: true,
-      value: await membership.running.setUpDatabase(readSetupRequest(body)),
+      value: await membership.running.services.databases.request(readSetupRequest(body)),
     }),
     ...historyRoutes(history, access),
     ...dashboardAuthRoutes({
       member: () => membership.running,
-      timeMs: () => membership.running.seen.timeMs?.() ?? Date.now(),
+      timeMs: () => membership.running.seen.timeMs(),
       send: sendWithAuthor,
     }),
     ...drillRoutes(
@@ -201,9 +203,9 @@ async function clusterState(
 ): Promise<ApiResponse> {
   const status = await request({ kind: 'status' });
   if (!status.ok) return status;
-  const { seen } = membership.running;
+  const { seen, audits } = membership.running;
   const state = await currentState(seen, status.value as StatusReport);
-  return { ok: true, value: await access.visibleState(peer, { ...state, lastChange: seen.lastChange?.() }) };
+  return { ok: true, value: await access.visibleState(peer, { ...state, lastChange: lastChangeIn(audits) }) };
 }
 
 /** Handles a configuration change. A dry run is also validated against the agents, unless `force` is set. */
@@ -261,7 +263,7 @@ async function agentsReport(
     describe: fields.flag('describe', false),
     check: fields.flag('check', false),
   };
-  if (membership.member) return membership.member.agents(request);
+  if (membership.member) return membership.member.services.agents.ofCluster(request);
   return { node: configuration.name, missing: await adapters.missingAgents(configuration, request.agents) };
 }
 

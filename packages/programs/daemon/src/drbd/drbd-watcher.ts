@@ -13,8 +13,8 @@ import {
   resourceValues,
   UNFENCED_PROMOTION,
 } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { ProcessRunner } from '@holdfast/ports';
+import type { DaemonView } from '@holdfast/protocol';
 
 /** Interval at which /proc/drbd is read, which starts no process. */
 const POLL_MS = 1000;
@@ -28,7 +28,7 @@ const DRBDSETUP = { file: 'drbdsetup', args: ['events2', '--now', 'all'] };
 const LIMITS = { environment: {}, timeoutMs: 10_000, maxOutputBytes: 4 * 1024 * 1024 };
 
 export interface DrbdWatcherOptions {
-  readonly seen: Pick<Cluster, 'self' | 'configuration' | 'attributesOf' | 'request'>;
+  readonly seen: Pick<DaemonView, 'self' | 'configuration' | 'attributesOf' | 'request'>;
   readonly runner: Pick<ProcessRunner, 'run'>;
   /** Returns the contents of /proc/drbd, or undefined if the module is not loaded. @default reads the file */
   readonly readProcDrbd?: () => Promise<string | undefined>;

@@ -7,7 +7,8 @@ import {
   type JoinRequest,
   type JoinToken,
 } from '@holdfast/protocol';
-import { decodeJoinResponse, encodeJson } from './join-requests.ts';
+import { encodeJson } from '../peers/peer-json.ts';
+import { decodeJoinResponse } from './join-requests.ts';
 
 export interface JoinClusterOptions {
   readonly token: JoinToken;

@@ -1,9 +1,18 @@
-import { HoldfastError } from '@holdfast/model';
-import { type ApiResponse, errorResponse, isContact, type JoinRequest } from '@holdfast/protocol';
+import { codec, HoldfastError } from '@holdfast/model';
+import {
+  type ApiResponse,
+  type DaemonView,
+  errorResponse,
+  isContact,
+  JOIN_PROTOCOL,
+  type JoinRequest,
+} from '@holdfast/protocol';
+import { decodeJson, encodeJson } from '../peers/peer-json.ts';
+import type { PeerNetwork } from '../peers/peer-network.ts';
 
 /** Decodes a joiner's request. @throws HoldfastError FRAME_MALFORMED */
 function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
-  const value = parse(bytes);
+  const value = decodeJson(bytes, codec.anything);
   if (!isContact(value)) throw new HoldfastError('FRAME_MALFORMED', { problem: 'not a join request' });
   const { name, peerId, addresses, featureLevel }: Partial<JoinRequest> & typeof value = value;
   if (typeof featureLevel !== 'number')
@@ -13,15 +22,22 @@ function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
 
 /** Decodes the response to a join request. @throws HoldfastError FRAME_MALFORMED */
 export function decodeJoinResponse(bytes: Uint8Array): ApiResponse {
-  const value = parse(bytes) as Partial<ApiResponse> | null;
+  const value = decodeJson(bytes, codec.anything) as Partial<ApiResponse> | null;
   if (typeof value?.ok !== 'boolean')
     throw new HoldfastError('FRAME_MALFORMED', { problem: 'not a join response' });
   return value as ApiResponse;
 }
 
-/** Encodes a request or response as UTF-8 JSON. */
-export function encodeJson(value: unknown): Uint8Array {
-  return new TextEncoder().encode(JSON.stringify(value));
+/** Passes the requests of invited joiners to the node core. */
+export function offerJoin(network: PeerNetwork, send: DaemonView['request']): void {
+  network.services.offerBytes(JOIN_PROTOCOL, async (bytes, from) => {
+    const joiner = network.peer(from);
+    if (joiner?.role !== 'joiner')
+      return encodeJson(errorResponse(new HoldfastError('UNKNOWN_PEER', { peer: from })));
+    return handleJoinRequest(bytes, (joining) =>
+      send({ kind: 'join', ticketPeerId: joiner.peerId, ...joining }),
+    );
+  });
 }
 
 /** Handles a join request. Catalogue errors are returned to the joiner as error responses. */
@@ -34,13 +50,5 @@ export async function handleJoinRequest(
   } catch (error) {
     if (error instanceof HoldfastError) return encodeJson(errorResponse(error));
     throw error;
-  }
-}
-
-function parse(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
-  } catch {
-    throw new HoldfastError('FRAME_MALFORMED', { problem: 'not JSON' });
   }
 }

@@ -15,17 +15,16 @@ import {
   writeMetrics,
 } from '@holdfast/metrics';
 import { ConfigurationFacts } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, LogRecord, Store } from '@holdfast/ports';
-import type { AuditRecord, StatusReport, TypedEvent } from '@holdfast/protocol';
+import type { AuditRecord, DaemonView, StatusReport, TypedEvent } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 
 /** The parts of a running node from which metrics are computed. */
 export interface MeasuredMember {
-  readonly seen: Cluster;
+  readonly seen: DaemonView;
   readonly audits: readonly AuditRecord[];
   readonly timing: { readonly detectionTimeoutMs: number };
-  links(): readonly LinkState[];
+  readonly network: { links(): readonly LinkState[] };
   /** The node's early-warning metrics. */
   readonly early: { families(): readonly MetricFamily[] };
   readonly observers: { completeStatus(status: StatusReport): StatusReport };
@@ -65,8 +64,8 @@ export class DaemonMetrics {
   }
 
   /** Updates the downtime metrics from a new status. The leader records the outages that it ends in the history. */
-  countDowntime(report: StatusReport, seen: Cluster, logger: Logger): void {
-    const outages = this.#downtime.observe(report, performance.now(), seen.timeMs?.() ?? Date.now());
+  countDowntime(report: StatusReport, seen: DaemonView, logger: Logger): void {
+    const outages = this.#downtime.observe(report, performance.now(), seen.timeMs());
     if (report.answeredBy === seen.self) logOutages(logger, outages);
   }
 
@@ -96,7 +95,7 @@ export class DaemonMetrics {
       cluster: seen,
       facts: this.#facts.facts,
       status,
-      links: member.links(),
+      links: member.network.links(),
       addresses: this.#configuration.links.map(({ advertise }) => advertise),
       detectionTimeoutMs: member.timing.detectionTimeoutMs,
       changedAtMs: audits.findLast(({ action }) => CHANGES.has(action))?.atMs,

@@ -107,9 +107,9 @@ export class Daemon {
       source: this.events,
       peers: {
         voters: () => this.#membership.member?.voters ?? [],
-        members: () => this.#membership.member?.others ?? [],
+        members: () => this.#membership.member?.network.otherNames() ?? [],
         status: () => this.#request({ kind: 'status' }),
-        request: (request) => this.#membership.running.queryPeer(request),
+        request: (request) => this.#membership.running.network.requestIfLinked(request),
       },
       facts: (window) =>
         memberFacts(configuration, this.#membership.member?.configuration?.configuration, window),
@@ -279,13 +279,13 @@ export class Daemon {
       development: this.#dropped !== undefined,
       clusterTimeMs: this.#timeMs(),
       timing: timingOf(configuration),
-      ...(member ? { reach: member.reach() } : {}),
+      ...(member ? { reach: member.network.reach() } : {}),
     };
   }
 
   /** Returns the cluster's time, or this host's outside a cluster. */
   #timeMs(): number {
-    return Math.round(this.#membership.member?.seen.timeMs?.() ?? Date.now());
+    return Math.round(this.#membership.member?.seen.timeMs() ?? Date.now());
   }
 
   #log(level: LogRecord['level'], event: string, message: string): void {

@@ -68,6 +68,7 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
         processes: executor.processRunner,
         installed: () => executor.descriptions.names(),
         describe: (agents) => executor.descriptions.describe(agents),
+        metadataOf: async (agent) => (await executor.descriptions.describe([agent]))[0]?.metadata,
         unreadable: (agents, options) => executor.descriptions.unreadable(agents, options),
       };
     },

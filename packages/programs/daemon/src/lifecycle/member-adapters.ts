@@ -1,5 +1,5 @@
 import type { Configuration } from '@holdfast/model';
-import type { FirstRecord, NodeOptions } from '@holdfast/node';
+import type { ClusterNode, FirstRecord, NodeOptions } from '@holdfast/node';
 import type {
   AgentRunner,
   FenceRunner,
@@ -16,7 +16,6 @@ import type { AgentDirectoryOptions } from '../agents/agent-directory.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
 import type { EnvelopeCodec } from '../member/envelope-port.ts';
-import type { NodeCore } from '../member/node-core.ts';
 
 /** A node's network identity: a private key and its PeerId. */
 export interface DaemonIdentity {
@@ -31,6 +30,19 @@ export interface TransportRequest {
   /** The listen addresses; empty for a joiner, which accepts no connections. */
   readonly listen: readonly string[];
   readonly logger: Logger;
+}
+
+/** Runs agents and other programs on this host. */
+export interface Runners {
+  readonly agents: AgentRunner;
+  readonly fences: FenceRunner;
+  readonly processes: ProcessRunner;
+  /** Returns the names of all agents installed on this host. */
+  installed(): readonly string[];
+  describe(agents: readonly string[]): Promise<readonly AgentDescription[]>;
+  readonly unreadable: AgentDirectoryOptions['unreadable'];
+  /** Returns the metadata of an installed agent. */
+  metadataOf(agent: string): Promise<string | null | undefined>;
 }
 
 /** Factories for all I/O dependencies of a node, so that tests can control a daemon's disk and network. */
@@ -56,20 +68,12 @@ export interface MemberAdapters {
     paths: StatePaths;
     logger: Logger;
     applied: () => Configuration | undefined;
-  }): {
-    readonly agents: AgentRunner;
-    readonly fences: FenceRunner;
-    readonly processes: ProcessRunner;
-    /** Returns the names of all agents installed on this host. */
-    installed(): readonly string[];
-    describe(agents: readonly string[]): Promise<readonly AgentDescription[]>;
-    readonly unreadable: AgentDirectoryOptions['unreadable'];
-  };
+  }): Runners;
   /** Returns those of the given agents that are not installed on this host. */
   missingAgents(configuration: LocalConfiguration, agents: readonly string[]): Promise<readonly string[]>;
   createWatchdog(configuration: LocalConfiguration, logger: Logger): Watchdog;
   createCodec(first: FirstRecord): EnvelopeCodec;
-  createCore(options: NodeOptions): NodeCore;
+  createCore(options: NodeOptions): ClusterNode;
   /** Script of the worker thread that computes transitions. */
   readonly policyWorker: URL;
   /** Script of the worker thread that evaluates ACLs. */

@@ -170,7 +170,7 @@ export class MemberLifecycle {
     const decision = { operator, reason: fields.text('reason'), atMs: Date.now() };
     const { name } = this.#options.configuration;
     refuseNeedlessRecovery(name, fields.text('survivor'), await member.request({ kind: 'status' }));
-    const unlinked = await member.countUnlinkedNodes();
+    const unlinked = await member.identity.countUnlinkedNodes();
     if (unlinked > 0)
       throw new HoldfastError('RECOVERY_REFUSED', {
         problem: `${name} can still reach ${unlinked} of the other non-voting nodes`,

@@ -3,21 +3,27 @@ import { AlertDispatcher, IncidentManager, LeaderlessWatch, OutageWatch } from '
 import { DrillCoordinator, type OutOfBandRunner } from '@holdfast/drills';
 import type { EarlyWarningMonitor } from '@holdfast/early-warning';
 import { busyService, runningSystemctl, takeDueReload, UnitGuards, UnitPermits } from '@holdfast/executor';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { ProcessRunner, Transport } from '@holdfast/ports';
-import { type StatusReport, type StatusWarning, warningFields, warningsOf } from '@holdfast/protocol';
+import type { ClusterNode } from '@holdfast/node';
+import {
+  type DaemonView,
+  DRILL_PROTOCOL,
+  type StatusReport,
+  type StatusWarning,
+  warningFields,
+  warningsOf,
+} from '@holdfast/protocol';
 import { CertificateWatcher } from '../dashboard/certificate-watcher.ts';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { systemctlQuery } from '../machines/host-unit-risks.ts';
-import type { NodeCore } from '../member/node-core.ts';
+import type { PeerNetwork } from '../peers/peer-network.ts';
 import { GuardKeeper } from '../readiness/guard-keeper.ts';
 import { ReadinessWatcher } from '../readiness/readiness-watcher.ts';
 import { RecordCleaner } from '../readiness/record-cleaner.ts';
-import { FILES_PROTOCOL } from '../readiness/same-files.ts';
 import { SbdWatcher } from '../readiness/sbd-watcher.ts';
 import { UnitWatcher } from '../readiness/unit-watcher.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
 import { readBootId } from './boot-id.ts';
+import type { Runners } from './member-adapters.ts';
 import type { MemberOptions } from './member-options.ts';
 import type { Observer } from './observer.ts';
 
@@ -25,19 +31,18 @@ const UNITS = 'the check of systemd units';
 const RECORDS = 'the records of deleted resources';
 const GUARDS = 'the guards of systemd units';
 const READINESS = 'the checks of readiness';
-/** How long a background check waits for systemd or a peer. Nobody waits for its result. */
+/** How long a background check waits for systemd. Nobody waits for its result. */
 const CHECK_TIMEOUT_MS = 20_000;
 
 /** The parts of the running node that the observers use. */
 export interface ObservedNode {
-  readonly seen: Cluster;
-  readonly core: NodeCore;
+  readonly seen: DaemonView;
+  readonly core: ClusterNode;
   readonly early: EarlyWarningMonitor;
   readonly monitors: OutOfBandRunner;
-  readonly runner: ProcessRunner;
-  readonly metadataOf: (agent: string) => Promise<string | null | undefined>;
+  readonly runners: Runners;
   readonly publish: (topic: string, payload: unknown) => void;
-  readonly queryPeer: Transport['request'];
+  readonly network: PeerNetwork;
 }
 
 /** Passes what happens on a node to its observers, each inside an error boundary. */
@@ -54,7 +59,8 @@ export class Observers {
 
   constructor(options: MemberOptions, node: ObservedNode) {
     const { adapters, configuration, logger, first, paths, metrics } = options;
-    const { seen, core, runner, publish } = node;
+    const { seen, core, network, publish } = node;
+    const runner = node.runners.processes;
     this.#options = options;
     this.#node = node;
     const isVoter = () => core.inspect().voters.includes(first.name);
@@ -78,13 +84,14 @@ export class Observers {
     this.drills = new DrillCoordinator({
       seen,
       isLeader,
-      request: node.queryPeer,
+      request: network.requestIfLinked,
       monitors: node.monitors,
       runner,
       policyWorker: adapters.policyWorker,
       socket: configuration.socket,
       logger,
     });
+    network.services.offerBytes(DRILL_PROTOCOL, async (bytes) => this.drills.answer(bytes));
     const leaderless = new LeaderlessWatch({
       seen,
       raise: (facts) => this.alerts.raise(facts),
@@ -102,7 +109,7 @@ export class Observers {
       self: first.name,
       file: join(paths.history, 'running.json'),
       bootId: readBootId(),
-      wallMs: () => seen.timeMs?.() ?? Date.now(),
+      wallMs: () => seen.timeMs(),
       onOutage: (outage) => this.incidents.reportOutage(outage),
     });
     const onReadinessError = (error: unknown) => options.faults.report(READINESS, error);
@@ -120,10 +127,9 @@ export class Observers {
       units,
       runner,
       runAgent: (run) => node.monitors.runOutOfBand(run),
-      metadataOf: node.metadataOf,
+      metadataOf: node.runners.metadataOf,
       missing: (agents) => adapters.missingAgents(configuration, agents),
-      askPeer: (to, bytes) =>
-        node.queryPeer({ to, protocol: FILES_PROTOCOL, bytes, timeoutMs: CHECK_TIMEOUT_MS }),
+      services: network.services,
       onError: onReadinessError,
     });
     this.#all = [
@@ -214,7 +220,7 @@ export class Observers {
 
 function guardKeeper(
   { configuration, paths, faults }: MemberOptions,
-  { seen, core, runner }: ObservedNode,
+  { seen, core, runners: { processes: runner } }: ObservedNode,
   units: UnitWatcher,
 ): GuardKeeper | undefined {
   const file = runningSystemctl();
@@ -225,7 +231,7 @@ function guardKeeper(
   return new GuardKeeper({
     seen,
     node: () => core.inspect(),
-    isInMaintenance: (instance, node) => core.isInMaintenance?.(instance, node) === true,
+    isInMaintenance: (instance, node) => core.isInMaintenance(instance, node),
     units,
     permits,
     guards: new UnitGuards({ permits, stateDirectory: paths.root }),

@@ -1,9 +1,10 @@
 import { codec, UNIT_RISK_KINDS } from '@holdfast/model';
 import type { MachineFacts, MachineReport, MachinesReport } from '@holdfast/protocol';
 import { isHostAndPort } from '../configuration/local-configuration.ts';
-import { encodeJson } from '../join/join-requests.ts';
-import { knownEntries, readPeerMessage } from '../member/peer-json.ts';
+import { knownEntries } from '../peers/peer-json.ts';
+import type { PeerService, PeerServiceClient, PeerServices } from '../peers/peer-services.ts';
 import { readSecretsReport } from '../secrets/check-secrets.ts';
+import { INSPECT_TIMEOUT_MS } from './inspect-data.ts';
 import { platformNamed } from './platform.ts';
 import { redisRiskIn } from './redis-persistence.ts';
 
@@ -23,8 +24,6 @@ export interface MachineDirectoryOptions {
   readonly inspect: (resource: string) => Promise<string>;
   /** Returns the names of the other nodes. */
   readonly others: () => readonly string[];
-  /** Queries another node. Rejects if it does not respond. */
-  readonly queryPeer: (member: string, bytes: Uint8Array, inspects: boolean) => Promise<Uint8Array>;
 }
 
 const {
@@ -78,47 +77,41 @@ const DETAILS: { readonly [K in keyof MachineFacts]?: codec.Codec<MachineFacts[K
   data: string(0, Infinity),
 };
 
+const SERVICE: PeerService<MachineQuery, MachineFacts> = {
+  protocol: '/holdfast/machine/1',
+  request: QUERY,
+  response: { decode: readFacts },
+  // A user is waiting and can do without the result.
+  timeoutMs: ({ inspect }) => 3000 + (inspect === undefined ? 0 : INSPECT_TIMEOUT_MS),
+};
+
 /** Collects host information from all nodes, for `holdfast cluster check`. */
 export class MachineDirectory {
   readonly #options: MachineDirectoryOptions;
+  readonly #client: PeerServiceClient<MachineQuery, MachineFacts>;
 
-  constructor(options: MachineDirectoryOptions) {
+  constructor(services: PeerServices, options: MachineDirectoryOptions) {
     this.#options = options;
-  }
-
-  /** Handles a peer's request for this host's information. @throws HoldfastError FRAME_MALFORMED */
-  async handleRequest(bytes: Uint8Array): Promise<Uint8Array> {
-    const { agents, secrets, inspect } = readPeerMessage(bytes, QUERY, 'expected a list of agent names');
-    return encodeJson(
-      await this.#ofThisHost({
-        agents,
-        secrets: secrets === true,
-        ...(inspect !== undefined && { inspect }),
-      }),
-    );
+    this.#client = services.offer(SERVICE, (query) => this.#ofThisHost(query));
   }
 
   /** Returns information about every host that responds in time. */
   async ofCluster(query: MachineQuery): Promise<MachinesReport> {
-    const unheard: string[] = [];
-    const machines: MachineReport[] = [];
-    const queries = this.#options.others().map(async (member) => {
-      try {
-        machines.push(await this.#query(member, query));
-      } catch {
-        unheard.push(member);
-      }
-    });
-    machines.push({ ...(await this.#ofThisHost(query)), clockAheadMs: 0, clockErrorMs: 0 });
-    await Promise.all(queries);
+    const others = this.#options.others().toSorted();
+    const [reports, own] = await Promise.all([
+      Promise.all(others.map((node) => this.#query(node, query))),
+      this.#ofThisHost(query),
+    ]);
+    const machines = [{ ...own, clockAheadMs: 0, clockErrorMs: 0 }, ...reports.flatMap((each) => each ?? [])];
     machines.sort((a, b) => (a.node < b.node ? -1 : 1));
-    return { machines, unheard: unheard.sort() };
+    return { machines, unheard: others.filter((_, index) => !reports[index]) };
   }
 
   /** Returns the IPv4 addresses of another node in CIDR notation. Rejects if it does not respond. */
-  async addressesOf(member: string): Promise<string[]> {
-    const { addresses = [] } = await this.#query(member, { agents: [] });
-    return addresses.map(({ cidr }) => cidr);
+  async addressesOf(node: string): Promise<string[]> {
+    const facts = await this.#client.ask(node, { agents: [] });
+    if (!facts) throw new Error(`${node} did not respond`);
+    return (facts.addresses ?? []).map(({ cidr }) => cidr);
   }
 
   async #ofThisHost(query: MachineQuery): Promise<MachineFacts> {
@@ -132,19 +125,17 @@ export class MachineDirectory {
   }
 
   /** Queries a node and estimates its clock offset, assuming its clock was read halfway through the request. */
-  async #query(member: string, request: MachineQuery): Promise<MachineReport> {
+  async #query(node: string, request: MachineQuery): Promise<MachineReport | undefined> {
     const sentMs = Date.now();
-    const facts = readFacts(
-      await this.#options.queryPeer(member, encodeJson(request), request.inspect !== undefined),
-    );
+    const facts = await this.#client.ask(node, request);
+    if (!facts) return undefined;
     const clockErrorMs = (Date.now() - sentMs) / 2;
     return { ...facts, clockAheadMs: Math.round(facts.wallMs - sentMs - clockErrorMs), clockErrorMs };
   }
 }
 
-/** Decodes host information. @throws HoldfastError FRAME_MALFORMED */
-function readFacts(bytes: Uint8Array): MachineFacts {
-  const facts = readPeerMessage(bytes, FACTS, 'not a host information report');
+function readFacts(json: unknown): MachineFacts {
+  const facts = FACTS.decode(json, 0);
   const { node, version, wallMs, missing, watchdog, firewall, addresses, unitRisks, redisRisks } = facts;
   const secrets = readSecretsReport(facts.secrets);
   const details = Object.entries(DETAILS).flatMap(([name, shape]) => {

@@ -1,15 +1,56 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { uptime } from 'node:os';
-import { hostOfAddress } from '@holdfast/model';
-import type { MachineFacts } from '@holdfast/protocol';
+import { type Configuration, hostOfAddress } from '@holdfast/model';
+import type { ProcessRunner } from '@holdfast/ports';
+import type { LinkQuality, MachineFacts } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
+import { peersBehindSmallMtu, peersWithoutDatagrams } from '../peers/member-reach.ts';
+import type { PeerNetwork } from '../peers/peer-network.ts';
 import { hostAddresses } from './arp.ts';
+import { hostUnitRisks } from './host-unit-risks.ts';
 import { findPlatform } from './platform.ts';
+import { hostRedisRisks } from './redis-persistence.ts';
 import { findSelinux } from './selinux.ts';
 
-/** Returns current information about this host. */
-export function machineFacts({
+export interface MachineFactSources {
+  readonly configuration: LocalConfiguration;
+  /** Returns the cluster's configuration; undefined before this node has started. */
+  readonly applied: () => Configuration | undefined;
+  readonly missing: (agents: readonly string[]) => Promise<readonly string[]>;
+  readonly runner: ProcessRunner;
+  readonly network: Pick<PeerNetwork, 'connections'>;
+  readonly early: { linkQuality(): readonly LinkQuality[] };
+  readonly addresses: { readonly unrecorded: readonly string[] | undefined };
+}
+
+/** Returns current information about this host, including what concerns the given agents. */
+export async function machineFacts(
+  agents: readonly string[],
+  sources: MachineFactSources,
+): Promise<MachineFacts> {
+  const { configuration, runner, network, early, addresses } = sources;
+  const applied = sources.applied();
+  const [missing, unitRisks, redisRisks] = await Promise.all([
+    sources.missing(agents),
+    hostUnitRisks(runner, agents),
+    applied && agents.includes('ocf:heartbeat:redis') ? hostRedisRisks(applied) : [],
+  ]);
+  return {
+    ...systemFacts(configuration),
+    ...(addresses.unrecorded && { unrecordedAddresses: addresses.unrecorded }),
+    noDatagramsFrom: peersWithoutDatagrams(network.connections()),
+    noLargePacketsTo: peersBehindSmallMtu(network.connections()),
+    lossyLinks: early
+      .linkQuality()
+      .flatMap(({ peer, link, state }) => (state === 'lossy' ? { peer, link } : [])),
+    missing,
+    ...(redisRisks.length > 0 && { redisRisks }),
+    ...(unitRisks && { unitRisks }),
+  };
+}
+
+function systemFacts({
   name,
   links,
   watchdog,

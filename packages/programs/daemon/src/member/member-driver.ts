@@ -1,5 +1,6 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type {
+  ClusterNode,
   CommittedChange,
   NodeInput,
   NodeOutput,
@@ -26,7 +27,10 @@ import {
   type StatusReport,
 } from '@holdfast/protocol';
 import type { DaemonClock } from './monotonic-clock.ts';
-import type { NodeCore } from './node-core.ts';
+
+/** The part of the node core that the driver uses. */
+export type DrivenCore = Pick<ClusterNode, 'step' | 'nextDeadlineMs'>;
+
 import { PersistQueue } from './persist-queue.ts';
 
 /** Event loop work or timer lateness above this threshold is logged. */
@@ -107,7 +111,7 @@ export interface DriverPorts {
 export type MemberExit = Omit<Extract<NodeOutput, { kind: 'exit' }>, 'kind'>;
 
 export interface MemberDriverOptions {
-  readonly core: NodeCore;
+  readonly core: DrivenCore;
   readonly ports: DriverPorts;
   /** Called when the node core requests an exit. */
   readonly onExit: (exit: MemberExit) => void;
@@ -129,7 +133,7 @@ export interface MemberDriverOptions {
  * inputs, so that a paused node notices the pause before it executes queued commands (rule 7).
  */
 export class MemberDriver {
-  readonly #core: NodeCore;
+  readonly #core: DrivenCore;
   readonly #ports: DriverPorts;
   readonly #options: MemberDriverOptions;
   readonly #persist: PersistQueue;

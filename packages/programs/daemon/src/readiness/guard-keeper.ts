@@ -8,7 +8,7 @@ import {
   type UnitRisk,
 } from '@holdfast/model';
 import type { NodeInspection } from '@holdfast/node';
-import type { Cluster } from '@holdfast/pacemaker-tools';
+import type { DaemonView } from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
 import type { UnitWatcher } from './unit-watcher.ts';
 
@@ -18,7 +18,7 @@ const TICK_MS = 1000;
 const VERIFY_MS = 15_000;
 
 export interface GuardKeeperOptions {
-  readonly seen: Pick<Cluster, 'self' | 'configuration'>;
+  readonly seen: Pick<DaemonView, 'self' | 'configuration'>;
   readonly node: () => Pick<NodeInspection, 'authority' | 'featureLevel' | 'holders'>;
   readonly isInMaintenance: (instance: string, node: string) => boolean;
   readonly units: Pick<UnitWatcher, 'unitsOf' | 'wantedBy' | 'read' | 'runningAmong'>;

@@ -8,8 +8,8 @@ import {
 } from '@holdfast/executor';
 import { unsafeForRoot } from '@holdfast/executor/host';
 import { errorLineIn, isStorage, OCF, OP_STATUS, quoteForShell } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import { type ProcessRunner, processProblem } from '@holdfast/ports';
+import type { AgentActions } from '../lifecycle/daemon-view.ts';
 import {
   type AbsentStorage,
   type CheckResult,
@@ -25,7 +25,7 @@ export interface CheckRunners {
   readonly runner: Pick<ProcessRunner, 'run'>;
   /** Whether the configuration names an address, which a standby would then get with the resource. */
   readonly isClusterAddress: (address: string) => boolean;
-  readonly runAgent: NonNullable<Cluster['runAgent']>;
+  readonly runAgent: AgentActions['runAgent'];
   /** Returns the metadata of an installed agent. */
   readonly metadataOf: (agent: string) => Promise<string | null | undefined>;
 }

@@ -6,14 +6,20 @@ import {
   UNCHECKED_ATTRIBUTE,
   UNREADY_ATTRIBUTE,
 } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { StatusReport } from '@holdfast/protocol';
+import type { DaemonView, StatusReport } from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
+import type { PeerServiceClient, PeerServices } from '../peers/peer-services.ts';
 import { type AbsentStorage, type CheckResult, unchecked, unready, worstOf } from './check-result.ts';
 import { mountsOnDemand } from './host-files.ts';
 import { type CheckRunners, checkByAgent, checkByCommand, checkConfiguration } from './program-checks.ts';
 import { RecurringCheck } from './recurring-check.ts';
-import { type FileSet, SameFiles } from './same-files.ts';
+import {
+  FILES_SERVICE,
+  type FileSet,
+  type FilesRequest,
+  type FilesResponse,
+  SameFiles,
+} from './same-files.ts';
 import { type Storage, type Subject, subjectsOf } from './subjects.ts';
 import { Accounts, checkUnitFiles } from './unit-files-check.ts';
 import type { UnitWatcher } from './unit-watcher.ts';
@@ -44,12 +50,11 @@ interface Watched {
 }
 
 export interface ReadinessWatcherOptions extends Omit<CheckRunners, 'isClusterAddress'> {
-  readonly seen: Pick<Cluster, 'self' | 'configuration' | 'attributesOf' | 'request'>;
+  readonly seen: Pick<DaemonView, 'self' | 'configuration' | 'attributesOf' | 'request'>;
   readonly units: Pick<UnitWatcher, 'unitsOf' | 'read' | 'upgrading'>;
   /** Returns those of the agents that are not installed on this host. */
   readonly missing: (agents: readonly string[]) => Promise<readonly string[]>;
-  /** Sends a request about files to another node. Rejects if it does not respond. */
-  readonly askPeer: (node: string, bytes: Uint8Array) => Promise<Uint8Array>;
+  readonly services: PeerServices;
   readonly onError: (error: unknown) => void;
 }
 
@@ -60,6 +65,7 @@ export interface ReadinessWatcherOptions extends Omit<CheckRunners, 'isClusterAd
 export class ReadinessWatcher implements Observer {
   readonly #options: ReadinessWatcherOptions;
   readonly #files = new SameFiles();
+  readonly #activeNodes: PeerServiceClient<FilesRequest, FilesResponse>;
   #configured: readonly unknown[] = [];
   #subjects = new Map<string, Subject>();
   #storage: readonly Storage[] = [];
@@ -73,6 +79,7 @@ export class ReadinessWatcher implements Observer {
 
   constructor(options: ReadinessWatcherOptions) {
     this.#options = options;
+    this.#activeNodes = options.services.offer(FILES_SERVICE, (request) => this.#answer(request));
   }
 
   start(): void {
@@ -89,12 +96,12 @@ export class ReadinessWatcher implements Observer {
   }
 
   /** Handles a standby's request for the files of resources that run here. */
-  answer(bytes: Uint8Array): Promise<Uint8Array> {
+  #answer(request: FilesRequest): Promise<FilesResponse> {
     const setOf = (id: string) => {
       const subject = this.#subjects.get(id);
       return subject && this.#fileSetOf(subject);
     };
-    const answer = this.#answering.then(() => this.#files.answer(bytes, setOf));
+    const answer = this.#answering.then(() => this.#files.answer(request, setOf));
     this.#answering = answer.catch(() => undefined);
     return answer;
   }
@@ -221,8 +228,8 @@ export class ReadinessWatcher implements Observer {
     byNode.delete(undefined);
     for (const [node = '', group] of [...byNode].slice(0, MAX_ASKED)) {
       const sets = group.map(({ subject }) => this.#fileSetOf(subject));
-      const results = await this.#files.compare(sets, { node, storage }, (bytes) =>
-        this.#options.askPeer(node, bytes),
+      const results = await this.#files.compare(sets, { node, storage }, (request) =>
+        this.#activeNodes.ask(node, request),
       );
       for (const each of group) record(each, results.get(each.subject.id));
     }

@@ -6,11 +6,12 @@ import {
   TIMER_RECORDS_SET,
   timerRecordName,
 } from '@holdfast/model';
-import { type Cluster, runProgram } from '@holdfast/pacemaker-tools';
+import { runProgram } from '@holdfast/pacemaker-tools';
+import type { DaemonView } from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
 
 export interface RecordCleanerOptions {
-  readonly seen: Cluster;
+  readonly seen: DaemonView;
   readonly isLeader: () => boolean;
   readonly onError: (error: unknown) => void;
 }

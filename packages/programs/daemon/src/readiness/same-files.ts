@@ -3,8 +3,8 @@ import { createReadStream, type Stats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { GUARD_FILE } from '@holdfast/executor';
-import { encodeJson } from '../join/join-requests.ts';
-import { readPeerObject } from '../member/peer-json.ts';
+import { codec } from '@holdfast/model';
+import type { PeerService } from '../peers/peer-services.ts';
 import { type AbsentStorage, type CheckResult, unchecked, unready } from './check-result.ts';
 import { appearsLater, isAbsence, isBelow } from './host-files.ts';
 
@@ -12,9 +12,6 @@ import { appearsLater, isAbsence, isBelow } from './host-files.ts';
  * A standby compares its files with those of the active node. The digests travel only between the two daemons, because
  * the digest of a short secret could be guessed.
  */
-
-/** The request protocol. It carries a digest for each resource, and returns the listings of those that differ. */
-export const FILES_PROTOCOL = '/holdfast/files/1';
 
 /** The limits for one resource. */
 const MAX_FILES = 500;
@@ -36,6 +33,29 @@ type Entry = readonly [path: string, digest: string, modifiedMs: number];
 /** The files of a resource on one host, or why they could not be listed. */
 type Listing = readonly Entry[] | string;
 
+export interface FilesRequest {
+  /** The directories that the standby has not mounted. */
+  readonly skipped: readonly string[];
+  readonly digests: readonly (readonly [id: string, digest: string])[];
+}
+
+export interface FilesResponse {
+  /** The listings of the resources whose digests differ. */
+  readonly listings: readonly (readonly [id: string, listing: Listing])[];
+}
+
+const { lenient, list, scalar, text } = codec;
+const pairs = <T>() => list(scalar<readonly [string, T]>('must be a pair', Array.isArray), Infinity);
+
+export const FILES_SERVICE: PeerService<FilesRequest, FilesResponse> = {
+  protocol: '/holdfast/files/1',
+  request: lenient({ skipped: list(text), digests: pairs<string>() }),
+  response: lenient({ listings: pairs<Listing>() }),
+  timeoutMs: () => 20_000,
+  // The checks run one at a time, so a lost node would hold up the others.
+  needsLink: true,
+};
+
 /** Lists and compares the files that must be equal. A file is read again only after it has changed. */
 export class SameFiles {
   readonly #digests = new Map<
@@ -50,27 +70,24 @@ export class SameFiles {
 
   /**
    * Compares the files of resources with those on their active node.
-   * @param ask sends a request to that node, and rejects if it does not respond
+   * @param ask sends a request to that node, and returns undefined if it does not respond
    */
   async compare(
     sets: readonly FileSet[],
     { node, storage }: { readonly node: string; readonly storage: AbsentStorage },
-    ask: (bytes: Uint8Array) => Promise<Uint8Array>,
+    ask: (request: FilesRequest) => Promise<FilesResponse | undefined>,
   ): Promise<Map<string, CheckResult>> {
     const own = new Map<string, Listing>();
     for (const set of sets) own.set(set.id, await this.#list(set, storage.directories));
-    const request = {
+    const response = await ask({
       skipped: storage.directories,
       digests: [...own].map(([id, listing]) => [id, digestOf(listing)]),
-    };
-    const { listings } = await ask(encodeJson(request))
-      .then(readPeerObject)
-      .catch(() => ({ listings: undefined }));
-    const theirs = new Map<string, Listing>(Array.isArray(listings) ? listings : []);
+    });
+    const theirs = new Map(response?.listings);
     const results = new Map<string, CheckResult>();
     for (const { id, sameFiles } of sets) {
       const listing = own.get(id) ?? [];
-      const result = Array.isArray(listings)
+      const result = response
         ? await difference(listing, theirs.get(id) ?? listing, node, storage)
         : unchecked(`${node} does not compare its files`);
       results.set(id, result ?? unmatched(sameFiles, listing, storage));
@@ -79,17 +96,17 @@ export class SameFiles {
   }
 
   /** Handles a standby's request. Only the paths in this node's own configuration are read. */
-  async answer(bytes: Uint8Array, setOf: (id: string) => FileSet | undefined): Promise<Uint8Array> {
-    const { digests, skipped } = readPeerObject(bytes);
+  async answer(
+    { digests, skipped }: FilesRequest,
+    setOf: (id: string) => FileSet | undefined,
+  ): Promise<FilesResponse> {
     const listings: [string, Listing][] = [];
-    for (const [id, digest] of Array.isArray(digests) ? digests : []) {
+    for (const [id, digest] of digests) {
       const set = setOf(id);
-      const listing = set
-        ? await this.#list(set, Array.isArray(skipped) ? skipped : [])
-        : 'the active node does not know it';
+      const listing = set ? await this.#list(set, skipped) : 'the active node does not know it';
       if (digestOf(listing) !== digest) listings.push([id, listing]);
     }
-    return encodeJson({ listings });
+    return { listings };
   }
 
   async #list({ id, sameFiles, units }: FileSet, skipped: readonly string[]): Promise<Listing> {

@@ -1,14 +1,13 @@
 import { localSbdProblem } from '@holdfast/executor';
 import { deviceOn, fenceDevices, isMeantFor } from '@holdfast/fencing';
 import { type Configuration, FENCE_SBD, SBD_ATTRIBUTE, SBD_RECORD_LEVEL } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import type { StatusReport } from '@holdfast/protocol';
+import type { DaemonView, StatusReport } from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
 
 const CHECK_MS = 5000;
 
 export interface SbdWatcherOptions {
-  readonly seen: Pick<Cluster, 'self' | 'configuration' | 'attributesOf' | 'request'>;
+  readonly seen: Pick<DaemonView, 'self' | 'configuration' | 'attributesOf' | 'request'>;
   readonly featureLevel: () => number;
   readonly onError: (error: unknown) => void;
   /** Returns why a poison pill on these disks would not reset this host. @default examines the processes */

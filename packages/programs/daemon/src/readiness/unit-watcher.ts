@@ -15,8 +15,8 @@ import {
   workingParts,
 } from '@holdfast/executor';
 import { type Configuration, describeUnitRisk, namedAgents, type UnitRisk } from '@holdfast/model';
-import type { Cluster } from '@holdfast/pacemaker-tools';
 import {
+  type DaemonView,
   type ResourceReport,
   type StatusReport,
   type StatusWarning,
@@ -37,7 +37,7 @@ const CHANGE_DELAY_MS = 1000;
 const INVOCATIONS = '/run/systemd/units';
 
 export interface UnitWatcherOptions {
-  readonly seen: Pick<Cluster, 'self' | 'configuration' | 'request'>;
+  readonly seen: Pick<DaemonView, 'self' | 'configuration' | 'request'>;
   /** Returns a function for the queries of one reading, or undefined if systemd is not running. */
   readonly query: () => SystemctlQuery | undefined;
   /** Returns the units whose guards could not be written. */

@@ -1,8 +1,6 @@
-import type { AgentsReport, AgentsRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { AgentDirectory } from '../../src/agents/agent-directory.ts';
-import { decodeAgentsReport, decodeAgentsRequest } from '../../src/agents/agents-messages.ts';
-import { encodeJson } from '../../src/join/join-requests.ts';
+import { ConnectedServices } from '../peers/connected-services.ts';
 
 const INSTALLED: Readonly<Record<string, readonly string[]>> = {
   n1: ['ocf:a:one'],
@@ -12,10 +10,17 @@ const INSTALLED: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns one node's agent directory. `silent` peers do not respond, and `old` ones reject the protocol. */
 function directory(node: string, { silent = [] as string[], old = [] as string[] } = {}) {
-  const asked: string[] = [];
+  const nodes = new ConnectedServices();
+  for (const each of Object.keys(INSTALLED)) {
+    if (old.includes(each)) nodes.of(each);
+    else if (each !== node && !silent.includes(each)) directoryOn(nodes, each);
+  }
+  return { directory: directoryOn(nodes, node), asked: nodes.asked };
+}
+
+function directoryOn(nodes: ConnectedServices, node: string): AgentDirectory {
   const has = (agent: string): boolean => (INSTALLED[node] ?? []).includes(agent);
-  const made: AgentDirectory = new AgentDirectory({
-    node,
+  return new AgentDirectory(nodes.of(node), {
     missing: (agents) => agents.filter((agent) => !has(agent)),
     describe: async (agents) =>
       agents.filter(has).map((agent) => ({ agent, metadata: `<${node}/>`, reads: [] })),
@@ -23,15 +28,7 @@ function directory(node: string, { silent = [] as string[], old = [] as string[]
       isFresh ? agents.filter(has).map((agent) => ({ agent, problem: 'broken', cannotRun: true })) : [],
     installed: () => INSTALLED[node] ?? [],
     others: () => Object.keys(INSTALLED).filter((each) => each !== node),
-    queryPeer: async (member, request): Promise<AgentsReport> => {
-      asked.push(member);
-      if (silent.includes(member)) throw new Error('no answer');
-      if (old.includes(member)) return decodeAgentsReport(encodeJson({ ok: false, error: {} }));
-      const received: AgentsRequest = decodeAgentsRequest(encodeJson(request));
-      return decodeAgentsReport(encodeJson(await directory(member).directory.ofThisMachine(received)));
-    },
   });
-  return { directory: made, asked };
 }
 
 test('an agent installed on another node is described by that node, and the result is cached', async () => {

@@ -1,6 +1,7 @@
 import type { ImageRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { ImagePuller } from '../../src/agents/image-puller.ts';
+import { ConnectedServices } from '../peers/connected-services.ts';
 
 const REQUEST: ImageRequest = { node: 'n2', runtime: 'podman', image: 'web:2', pull: true };
 
@@ -14,9 +15,9 @@ function nodes(pull: () => Promise<string | undefined>) {
       return { code: error === undefined ? 0 : 125, stdout: '', stderr: error ?? '' };
     },
   };
-  const unreachable = () => Promise.reject(new Error('no connection'));
-  const n2 = new ImagePuller({ self: 'n2', runner, queryPeer: unreachable, waitMs: 5 });
-  const n1 = new ImagePuller({ self: 'n1', runner, queryPeer: (_, bytes) => n2.handleRequest(bytes) });
+  const services = new ConnectedServices();
+  const n2 = new ImagePuller(services.of('n2'), { runner, waitMs: 5 });
+  const n1 = new ImagePuller(services.of('n1'), { runner });
   return { n1, n2, calls };
 }
 
@@ -44,6 +45,6 @@ test('nothing is pulled without permission, for an invalid name, or for an unrea
   const { n1, n2, calls } = nodes(async () => undefined);
   expect(await n1.request({ ...REQUEST, pull: false })).toMatchObject({ state: 'failed' });
   expect(await n1.request({ ...REQUEST, image: '--all-tags' })).toMatchObject({ state: 'failed' });
-  expect(await n2.request({ ...REQUEST, node: 'n1' })).toMatchObject({ state: 'unknown' });
+  expect(await n2.request({ ...REQUEST, node: 'n3' })).toMatchObject({ state: 'unknown' });
   expect(calls).toEqual(['image inspect web:2']);
 });

@@ -1,6 +1,7 @@
 import type { JoinRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { encodeJson, handleJoinRequest } from '../../src/join/join-requests.ts';
+import { handleJoinRequest } from '../../src/join/join-requests.ts';
+import { encodeJson } from '../../src/peers/peer-json.ts';
 
 test('a joining node must state its feature level', async () => {
   const levels: unknown[] = [];

@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
-import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from '@holdfast/node';
+import { ClusterNode, type NodeInput, type NodeOptions, type NodeOutput } from '@holdfast/node';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import { REQUEST_HANDLERS } from '@holdfast/requests';
 import { afterEach, describe, expect, test } from 'vitest';
 import { errorResponse } from '../../../../shared/protocol/src/api-error.ts';
 import { parseLocalConfiguration } from '../../src/configuration/local-configuration.ts';
@@ -15,17 +16,17 @@ import { decodeJoinToken, encodeJoinToken } from '../../src/join/join-token.ts';
 import { Daemon } from '../../src/lifecycle/daemon.ts';
 import { hostAdapters } from '../../src/lifecycle/host-adapters.ts';
 import { networkAdapters } from '../../src/lifecycle/network-adapters.ts';
-import type { NodeCore } from '../../src/member/node-core.ts';
 
 /** A stub core that handles only invitations and joins, for testing the daemon with a real disk and network. */
-class JoinOnlyCore implements NodeCore {
+class JoinOnlyCore extends ClusterNode {
   readonly #options: NodeOptions;
   #invitation: { peerId: string; expiresAtMs: number } | undefined;
   constructor(options: NodeOptions) {
+    super(options, REQUEST_HANDLERS);
     this.#options = options;
   }
 
-  step(input: NodeInput): readonly NodeOutput[] {
+  override step(input: NodeInput): readonly NodeOutput[] {
     if (input.kind === 'shutdown') return [{ kind: 'exit', clean: true, reason: 'left' }];
     if (input.kind !== 'request') return [];
     const { request, requestId } = input;
@@ -50,11 +51,8 @@ class JoinOnlyCore implements NodeCore {
     return [...peers, { kind: 'answer', requestId, response: this.#answer(request, input.wallMs) }, ...again];
   }
 
-  nextDeadlineMs(): number {
+  override nextDeadlineMs(): number {
     return Infinity;
-  }
-  inspect(): NodeInspection {
-    return { leader: null } as NodeInspection;
   }
 
   #answer(request: ApiRequest, wallMs: number): ApiResponse {

@@ -1,6 +1,7 @@
 import type { MachineFacts } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { MachineDirectory } from '../../src/machines/machine-directory.ts';
+import { ConnectedServices } from '../peers/connected-services.ts';
 
 const factsOf =
   (node: string, aheadMs = 0) =>
@@ -17,23 +18,21 @@ const factsOf =
     }) satisfies MachineFacts;
 
 test("collects each host's facts, and lists the nodes that are unreachable or too old", async () => {
-  const there = new MachineDirectory({
+  const nodes = new ConnectedServices();
+  nodes.of('old');
+  const there = nodes.of('c');
+  new MachineDirectory(there, {
     facts: factsOf('c', 5000),
     secrets: async () => undefined,
     inspect: async (id) => `${id} on c`,
     others: () => [],
-    queryPeer: () => Promise.reject(),
   });
   const old = new TextEncoder().encode('{"ok":false,"error":{"code":"UNKNOWN_PEER"}}');
-  const here = new MachineDirectory({
+  const here = new MachineDirectory(nodes.of('b'), {
     facts: factsOf('b'),
     secrets: async () => undefined,
     inspect: async (id) => `${id} on b`,
     others: () => ['c', 'old', 'away'],
-    queryPeer: async (member, bytes) => {
-      if (member === 'away') throw new Error('not connected');
-      return member === 'old' ? old : there.handleRequest(bytes);
-    },
   });
   const { machines, unheard } = await here.ofCluster({ agents: ['ocf:x:y'], inspect: 'pg' });
   expect(machines.map(({ data }) => data)).toEqual(['pg on b', 'pg on c']);
@@ -45,5 +44,5 @@ test("collects each host's facts, and lists the nodes that are unreachable or to
   expect(machines[1]?.selinux).toEqual({ domain: 'c_t', isEnforcing: true });
   expect(machines.map(({ timing }) => timing?.detectionTimeoutMs)).toEqual([undefined, 5000]);
   expect(Math.abs((machines[1]?.clockAheadMs ?? 0) - 5000)).toBeLessThan(1000);
-  await expect(there.handleRequest(old)).rejects.toThrow(/expected a list of agent names/);
+  await expect(there.handleRequest('b', '/holdfast/machine/1', old)).rejects.toThrow(/agents is missing/);
 });

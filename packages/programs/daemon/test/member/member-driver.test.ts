@@ -1,8 +1,7 @@
-import type { NodeInput, NodeInspection, NodeOutput } from '@holdfast/node';
+import type { NodeInput, NodeOutput } from '@holdfast/node';
 import { AssertionFailure, type StoredState, type StoreOperation } from '@holdfast/ports';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { MemberDriver } from '../../src/member/member-driver.ts';
-import type { NodeCore } from '../../src/member/node-core.ts';
+import { type DrivenCore, MemberDriver } from '../../src/member/member-driver.ts';
 
 const EMPTY: StoredState = { records: new Map(), entries: [] };
 const log = (event: string): NodeOutput => ({
@@ -11,7 +10,7 @@ const log = (event: string): NodeOutput => ({
 });
 
 /** A stub core that responds according to a script and records its inputs. */
-class ScriptedCore implements NodeCore {
+class ScriptedCore implements DrivenCore {
   readonly inputs: NodeInput[] = [];
   deadlineMs = Infinity;
   script: (input: NodeInput) => NodeOutput[] = () => [];
@@ -22,9 +21,6 @@ class ScriptedCore implements NodeCore {
   }
   nextDeadlineMs(): number {
     return this.deadlineMs;
-  }
-  inspect(): NodeInspection {
-    throw new Error('not asked for in these tests');
   }
   get kinds(): string[] {
     return this.inputs.map((input) => input.kind);

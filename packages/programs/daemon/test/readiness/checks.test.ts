@@ -157,9 +157,9 @@ describe('equal files', () => {
   /** Both nodes read the same path, so the active node's state is made between the two readings. */
   async function compare(meta: string, onActiveNode: () => void) {
     const set = { ...subjectOf(`systemd:web meta same-files="${meta}"`), units: [] };
-    const results = await new SameFiles().compare([set], { node: 'm1', storage: NO_STORAGE }, (bytes) => {
+    const results = await new SameFiles().compare([set], { node: 'm1', storage: NO_STORAGE }, (request) => {
       onActiveNode();
-      return new SameFiles().answer(bytes, () => set);
+      return new SameFiles().answer(request, () => set);
     });
     return results.get('web');
   }
@@ -187,14 +187,13 @@ describe('equal files', () => {
   test('are not checked beyond a limit, with a wildcard, or without an answer', async () => {
     mkdirSync(at('loop'));
     symlinkSync('.', at('loop/again'));
-    const fail = () => {
-      throw new Error('no answer');
-    };
     for (const meta of [at('loop'), '/etc/*.conf', at('mistyped')])
       expect(await compare(meta, () => undefined), meta).toMatchObject({ state: 'unchecked' });
     const set = { id: 'web', sameFiles: [at('absent')], units: [] };
-    const results = await new SameFiles().compare([set], { node: 'm1', storage: NO_STORAGE }, async () =>
-      fail(),
+    const results = await new SameFiles().compare(
+      [set],
+      { node: 'm1', storage: NO_STORAGE },
+      async () => undefined,
     );
     expect(results.get('web')).toMatchObject({ state: 'unchecked' });
   });

@@ -144,15 +144,17 @@ export const textRecord: Codec<Readonly<Record<string, string>>> = {
   decode: (json, depth) => ({ ...record(text).decode(json, depth) }),
 };
 
-type Decoded<C> = C extends OptionalCodec<infer T> ? T | undefined : C extends Codec<infer T> ? T : never;
+type Decoded<C> = C extends Codec<infer T> ? T : never;
+type OptionalNames<F> = { [K in keyof F]: F[K] extends { readonly optional: true } ? K : never }[keyof F];
+type DecodedFields<F> = { readonly [K in Exclude<keyof F, OptionalNames<F>>]: Decoded<F[K]> } & {
+  readonly [K in OptionalNames<F>]?: Decoded<F[K]>;
+};
 
 /**
  * Returns a codec for an object in a message from a peer. Unknown fields are kept, because the peer may be newer.
  * Fields are validated in place, and never converted.
  */
-export function lenient<F extends Record<string, Codec<unknown>>>(
-  fields: F,
-): Codec<{ readonly [K in keyof F]: Decoded<F[K]> }> {
+export function lenient<F extends Record<string, Codec<unknown>>>(fields: F): Codec<DecodedFields<F>> {
   const entries = Object.entries(fields).map(([name, codec]) => ({
     name,
     codec,

@@ -1,6 +1,6 @@
 import type { TransportPeer } from '@holdfast/ports';
 import { expect, test } from 'vitest';
-import { RequestRelay } from '../../src/lifecycle/request-relay.ts';
+import { RequestRelay } from '../../src/peers/request-relay.ts';
 
 const LEAVES = Array.from({ length: 50 }, (_, at) => `leaf${at}`);
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memberReach } from '../../src/lifecycle/member-reach.ts';
+import { memberReach } from '../../src/peers/member-reach.ts';
 
 test('each node is reported with its addresses and the state of each link to it', () => {
   const peer = (name: string) =>
