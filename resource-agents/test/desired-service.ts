@@ -1,4 +1,4 @@
-import { type PoolServer, readServer } from '@holdfast/model';
+import { type PoolServer, readServer } from '@holdfast/pool';
 import type { DesiredService } from '../ocf/pool/balancer.ts';
 
 const server = (text: string) => readServer(text) as PoolServer;

@@ -15,7 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executeAction, SupervisedProcess } from '@holdfast/agent-sdk';
-import { replicaReportFromText, replicaReportToText } from '@holdfast/model';
+import { replicaReportFromText, replicaReportToText } from '@holdfast/replication';
 import { MongoClient } from 'mongodb';
 import { afterAll, afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { OWN_PORT } from '../../test/harness/loopback/loopback-addresses.ts';

@@ -3,7 +3,8 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type CopyReport, HOST_DECLINED_CODE, rehearse } from '@holdfast/model';
+import { HOST_DECLINED_CODE } from '@holdfast/protocol';
+import { type CopyReport, rehearse } from '@holdfast/replication';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 import { MysqlNode, prepareMysqlNodes, SERVERS } from './mysql-node.ts';

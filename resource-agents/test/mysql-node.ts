@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { SupervisedProcess } from '@holdfast/agent-sdk';
-import { type CopyReport, replicaReportFromText } from '@holdfast/model';
+import { type CopyReport, replicaReportFromText } from '@holdfast/replication';
 import { onTestFinished } from 'vitest';
 import { sh } from './built-agents.ts';
 import { MYSQL_CLIENT, MYSQL_DIRECTORY, MYSQL_SERVER } from './installed-mysql.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executeAction, replication } from '@holdfast/agent-sdk';
-import { dataPositionFromText, dataPositionToText } from '@holdfast/model';
+import { dataPositionFromText, dataPositionToText } from '@holdfast/replication';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { countMissing, positionOf, unionOf } from '../ocf/mysql/gtid-set.ts';
 import {

@@ -1,4 +1,4 @@
-import { DEFAULT_TIMING, SILENCE_TOLERANCE_MS } from '../../packages/shared/model/src/detection-timing.ts';
+import { DEFAULT_TIMING, SILENCE_TOLERANCE_MS } from '../../packages/shared/protocol/src/detection-timing.ts';
 
 /** The settings of a daemon, as in `holdfast.json`. */
 export type Settings = Readonly<Record<string, unknown>>;

@@ -64,7 +64,7 @@ describe('in this repository', () => {
     // These repeat the type of a configured resource.
     expect(choosing).toEqual([
       'packages/core/operations/src/address-restore.ts',
-      'packages/shared/model/src/replication/inspectable-databases.ts',
+      'packages/shared/replication/src/inspectable-databases.ts',
     ]);
   });
 });

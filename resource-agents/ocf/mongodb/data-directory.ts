@@ -1,7 +1,7 @@
 import { chownSync, existsSync, lstatSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Identity, unlessAbsent } from '@holdfast/agent-sdk';
-import type { CopyReport } from '@holdfast/model';
+import type { CopyReport } from '@holdfast/replication';
 import { replaceFileSync } from '@holdfast/store/files';
 import { InitiationRecord } from './initiation-record.ts';
 import type { Context } from './parameters.ts';

@@ -1,4 +1,4 @@
-import type { CopyReport } from '@holdfast/model';
+import type { CopyReport } from '@holdfast/replication';
 import { leaveHostProcess } from '../../shared/processes/host-process.ts';
 import { withServer } from './connection.ts';
 import { INITIATED, InitiationRecord } from './initiation-record.ts';

@@ -1,4 +1,4 @@
-import { type CopyReport, obstacleText, type ReplicaRole, type SetMember } from '@holdfast/model';
+import { type CopyReport, obstacleText, type ReplicaRole, type SetMember } from '@holdfast/replication';
 import { type Db, MongoServerError, type ObjectId, type Timestamp } from 'mongodb';
 import { versionNotes } from '../../shared/database/tested-versions.ts';
 import type { Context } from './parameters.ts';

@@ -1,5 +1,6 @@
 import { AgentError, type AgentState, ReplicationBoard } from '@holdfast/agent-sdk';
-import { type CopyReport, HOST_DECLINED_CODE } from '@holdfast/model';
+import { HOST_DECLINED_CODE } from '@holdfast/protocol';
+import type { CopyReport } from '@holdfast/replication';
 import type { Db } from 'mongodb';
 import { diskFullReason } from '../../shared/database/disk-space.ts';
 import { isSilence, NoResponseError, withCluster, withServer } from './connection.ts';

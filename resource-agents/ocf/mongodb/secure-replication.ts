@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Identity } from '@holdfast/agent-sdk';
-import type { CopyReport } from '@holdfast/model';
+import type { CopyReport } from '@holdfast/replication';
 import type { Db } from 'mongodb';
 import {
   type Peers,

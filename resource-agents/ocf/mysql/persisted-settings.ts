@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import type { LocalData } from '@holdfast/model';
+import type { LocalData } from '@holdfast/replication';
 import { replaceFileSync } from '@holdfast/store/files';
 import type { Context } from '../../shared/mysql-family/flavor.ts';
 

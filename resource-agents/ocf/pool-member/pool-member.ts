@@ -8,7 +8,7 @@ import {
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { formatEndpoint, type PoolServer } from '@holdfast/model';
+import { formatEndpoint, type PoolServer } from '@holdfast/pool';
 import { awaitClients } from '../../shared/draining/await-clients.ts';
 import { PlannedWait } from '../../shared/draining/planned-wait.ts';
 import { listAddresses } from '../../shared/network/list-addresses.ts';

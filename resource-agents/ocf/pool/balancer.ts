@@ -1,4 +1,4 @@
-import type { PoolServer } from '@holdfast/model';
+import type { PoolServer } from '@holdfast/pool';
 import type { PoolSettings } from './pool-settings.ts';
 import type { Share } from './server-shares.ts';
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { checkTcp, httpProblem, httpStatus, unsafeForRoot } from '@holdfast/executor/host';
-import { isGoodStatus } from '@holdfast/model';
+import { isGoodStatus } from '@holdfast/pool';
 import { startCheck } from '../../shared/scripts/start-check.ts';
 
 /** Maximum number of characters kept of a check command's stderr. */

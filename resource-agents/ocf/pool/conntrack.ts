@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { isIP } from 'node:net';
 import { createInterface } from 'node:readline';
-import { type PoolServer, serverKey } from '@holdfast/model';
+import { type PoolServer, serverKey } from '@holdfast/pool';
 import { canonicalAddress } from '../../shared/network/network.ts';
 import { deleteUdpEntries, type UdpFlow } from './conntrack-netlink.ts';
 

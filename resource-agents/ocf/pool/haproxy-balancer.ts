@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SupervisedProcess } from '@holdfast/agent-sdk';
-import { type PoolServer, serverKey } from '@holdfast/model';
+import { type PoolServer, serverKey } from '@holdfast/pool';
 import { runTool } from '../../shared/processes/run-tool.ts';
 import type { Balancer, DesiredService, PoolIdentity } from './balancer.ts';
 import {

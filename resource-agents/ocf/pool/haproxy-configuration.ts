@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { formatEndpoint, type PoolServer, serverKey } from '@holdfast/model';
+import { formatEndpoint, type PoolServer, serverKey } from '@holdfast/pool';
 import type { DesiredService } from './balancer.ts';
 
 /** Highest weight that HAProxy accepts. */

@@ -1,4 +1,4 @@
-import { formatEndpoint, type PoolServer } from '@holdfast/model';
+import { formatEndpoint, type PoolServer } from '@holdfast/pool';
 import { canonicalAddress } from '../../shared/network/network.ts';
 import type { DesiredService } from './balancer.ts';
 

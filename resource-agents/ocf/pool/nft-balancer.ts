@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { unlessAbsent } from '@holdfast/agent-sdk';
-import { type PoolServer, serverKey } from '@holdfast/model';
+import { type PoolServer, serverKey } from '@holdfast/pool';
 import { runTool } from '../../shared/processes/run-tool.ts';
 import type { Balancer, DesiredService, PoolIdentity } from './balancer.ts';
 import { countTrackedConnections, deleteUdpFlows } from './conntrack.ts';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { healthCheckPort, type PoolServer, serverKey } from '@holdfast/model';
+import { healthCheckPort, type PoolServer, serverKey } from '@holdfast/pool';
 import type { ServerCheck } from './check-server.ts';
 import type { Method } from './pool-settings.ts';
 import type { Share } from './server-shares.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PoolServerState, PoolState } from '@holdfast/agent-sdk';
-import { formatEndpoint, healthCheckPort, type PoolServer, serverKey } from '@holdfast/model';
+import { formatEndpoint, healthCheckPort, type PoolServer, serverKey } from '@holdfast/pool';
 import type { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import type { Balancer, DesiredService } from './balancer.ts';
 import { checkServer } from './check-server.ts';

@@ -1,5 +1,5 @@
 import { parameter } from '@holdfast/agent-sdk';
-import { POOL_COUNTS } from '@holdfast/model';
+import { POOL_COUNTS } from '@holdfast/pool';
 import { CHECK_KINDS } from './check-server.ts';
 import { BACKENDS, FORWARDINGS, METHODS, MODES } from './pool-settings.ts';
 

@@ -1,4 +1,4 @@
-import type { PoolServer } from '@holdfast/model';
+import type { PoolServer } from '@holdfast/pool';
 import type { ServerCheck } from './check-server.ts';
 import type { HealthLimits } from './server-health.ts';
 

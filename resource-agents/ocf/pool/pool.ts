@@ -11,7 +11,8 @@ import {
   unlessAbsent,
 } from '@holdfast/agent-sdk';
 import { unsafeForRoot } from '@holdfast/executor/host';
-import { readPoolPorts, resourceIdOf } from '@holdfast/model';
+import { resourceIdOf } from '@holdfast/model';
+import { readPoolPorts } from '@holdfast/pool';
 import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 import { KILLED_CODE, ToolError } from '../../shared/processes/run-tool.ts';
 import type { Balancer, PoolIdentity } from './balancer.ts';

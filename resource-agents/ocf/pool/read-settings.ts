@@ -1,11 +1,5 @@
 import { type AgentContext, NotConfiguredError } from '@holdfast/agent-sdk';
-import {
-  fatalPoolProblem,
-  type PoolServer,
-  readPoolPorts,
-  readServer,
-  splitListItems,
-} from '@holdfast/model';
+import { fatalPoolProblem, type PoolServer, readPoolPorts, readServer, splitListItems } from '@holdfast/pool';
 import type { PARAMETERS } from './pool-parameters.ts';
 import type { PoolSettings } from './pool-settings.ts';
 

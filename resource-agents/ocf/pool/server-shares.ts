@@ -1,4 +1,4 @@
-import type { PoolServer } from '@holdfast/model';
+import type { PoolServer } from '@holdfast/pool';
 import type { ServerHealth } from './server-health.ts';
 
 /** A server and its share of the new connections. */

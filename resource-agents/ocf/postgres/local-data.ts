@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { disposableKinds, type LocalData } from '@holdfast/model';
+import { disposableKinds, type LocalData } from '@holdfast/replication';
 import { recentFacts } from '../../shared/database/rehearsal.ts';
 import { AUTO_CONF } from './auto-conf.ts';
 import { mainFile, settingsIn } from './configuration-files.ts';

@@ -2,7 +2,7 @@ import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
-import type { ApplicationLogin } from '@holdfast/model';
+import type { ApplicationLogin } from '@holdfast/replication';
 import { replaceFileSync } from '@holdfast/store/files';
 import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
 import type { ClusterView } from './cluster-view.ts';

@@ -2,7 +2,7 @@ import { existsSync, lchownSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type ActionResult, type AgentContext, AgentError, unlessAbsent } from '@holdfast/agent-sdk';
-import type { HostSurvey } from '@holdfast/model';
+import type { HostSurvey } from '@holdfast/replication';
 import { unitHazards } from '../../shared/database/enabled-units.ts';
 import { directoryState, isBeingCreated, makeDatabase } from '../../shared/database/new-database.ts';
 import { configurationFile } from '../../shared/database/server-paths.ts';

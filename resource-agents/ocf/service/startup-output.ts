@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, openSync, readSync, statSync } from 'node:fs';
-import { errorLineIn } from '@holdfast/model';
+import { errorLineIn } from '@holdfast/text';
 
 const MAX_BYTES = 16_384;
 

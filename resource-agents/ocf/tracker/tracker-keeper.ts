@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
+import { FAILING_CHECKS_PREFIX } from '@holdfast/protocol';
 import { readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
 import { NotifyQueue } from './notify-queue.ts';
 import { ScriptResults } from './script-results.ts';

@@ -10,7 +10,7 @@ import {
   parameter,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import { FAILING_CHECKS_PREFIX } from '@holdfast/model';
+import { FAILING_CHECKS_PREFIX } from '@holdfast/protocol';
 import { canonicalAddress } from '../../shared/network/network.ts';
 import { keeperState, startKeeper } from '../../shared/processes/keeper-process.ts';
 import { heldFile, readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Agent, EXIT_CODE, executeAction, type Parameters, runAgent } from '@holdfast/agent-sdk';
 import { loadSocketCalls } from '@holdfast/executor/host';
-import { HOST_ACTION, PRESTART_ACTION } from '@holdfast/model';
+import { HOST_ACTION, PRESTART_ACTION } from '@holdfast/protocol';
 import { REPEAT_ARGUMENT } from './announcer.ts';
 
 /**

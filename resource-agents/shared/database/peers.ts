@@ -3,7 +3,8 @@ import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { type AgentContext, AgentError, type Identity, unlessAbsent } from '@holdfast/agent-sdk';
-import { decodeKeyValues, encodeKeyValues, resourceIdOf } from '@holdfast/model';
+import { resourceIdOf } from '@holdfast/model';
+import { decodeKeyValues, encodeKeyValues } from '@holdfast/replication';
 import { replaceFileSync } from '@holdfast/store/files';
 
 /*

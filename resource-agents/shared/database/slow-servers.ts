@@ -1,5 +1,5 @@
 import { type AgentContext, AgentError, type ReplicationBoard } from '@holdfast/agent-sdk';
-import { PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/model';
+import { PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/replication';
 
 /** The tolerance of a new cluster. It also applies in a cluster that has less, and under Pacemaker. */
 const LEAST_TOLERANCE_MS = 5000;

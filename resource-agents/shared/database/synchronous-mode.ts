@@ -1,5 +1,5 @@
 import type { AgentContext, ReplicationBoard, replication } from '@holdfast/agent-sdk';
-import { STRICT_DEFAULT_LEVEL, synchronousMode } from '@holdfast/model';
+import { STRICT_DEFAULT_LEVEL, synchronousMode } from '@holdfast/replication';
 
 type ReplicationRecord = replication.ReplicationRecord;
 

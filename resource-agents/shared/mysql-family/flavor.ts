@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentContext, ReplicationBoard, replication } from '@holdfast/agent-sdk';
-import type { LocalData } from '@holdfast/model';
+import type { LocalData } from '@holdfast/replication';
 import type { PARAMETERS } from './parameters.ts';
 import type { ReplicationState } from './server-state.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { AgentError, listProcesses, SupervisedProcess, unlessAbsent } from '@holdfast/agent-sdk';
-import type { LocalData } from '@holdfast/model';
+import type { LocalData } from '@holdfast/replication';
 import { diskFullReason } from '../database/disk-space.ts';
 import { stopForeignServer } from '../database/foreign-server.ts';
 import { serverEnvironment } from '../database/server-environment.ts';

@@ -1,5 +1,5 @@
 import { type PoolState, poolStateFromText, poolStateName, poolStateToText } from '@holdfast/agent-sdk';
-import { type PoolServer, readServer, serverText } from '@holdfast/model';
+import { type PoolServer, readServer, serverText } from '@holdfast/pool';
 import { runTool, ToolError } from '../processes/run-tool.ts';
 
 /** Runs a program and returns its output. Rejects if the program fails. */

@@ -1,5 +1,5 @@
 import { AgentError } from '@holdfast/agent-sdk';
-import { HOST_ACTION, HOST_DECLINED_CODE } from '@holdfast/model';
+import { HOST_ACTION, HOST_DECLINED_CODE } from '@holdfast/protocol';
 
 /** Returns true in an agent's long-lived process. The daemon kills it, with all that a slow monitor has started. */
 export function isHostProcess(): boolean {

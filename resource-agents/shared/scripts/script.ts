@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { type AgentContext, NotInstalledError } from '@holdfast/agent-sdk';
 import { isReplaceable } from '@holdfast/executor/host';
-import { KEEPALIVED_STOP } from '@holdfast/model';
+import { KEEPALIVED_STOP } from '@holdfast/protocol';
 
 /** A command, with the user and the only group that it runs as. */
 export interface Script {

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isShortage } from '@holdfast/model';
+import { isShortage } from '@holdfast/protocol';
 
 const RETRY_MS = 250;
 

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentContext, executeAction, type ReplicationBoard } from '@holdfast/agent-sdk';
-import { replicaReportFromText } from '@holdfast/model';
+import { replicaReportFromText } from '@holdfast/replication';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { MARIADB } from '../../ocf/mariadb/flavor.ts';
 import { mariadb } from '../../ocf/mariadb/mariadb.ts';

@@ -5,7 +5,7 @@ import {
   replicaReportToText,
   replicationRecordFromText,
   replicationRecordToText,
-} from '@holdfast/model';
+} from '@holdfast/replication';
 import { expect, test } from 'vitest';
 import {
   isOriginal,

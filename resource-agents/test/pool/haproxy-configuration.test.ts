@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type PoolServer, readServer } from '@holdfast/model';
+import { type PoolServer, readServer } from '@holdfast/pool';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { DesiredService } from '../../ocf/pool/balancer.ts';
 import { haproxyConfiguration, haproxyServers } from '../../ocf/pool/haproxy-configuration.ts';

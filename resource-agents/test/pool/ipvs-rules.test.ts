@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { type PoolServer, readServer } from '@holdfast/model';
+import { type PoolServer, readServer } from '@holdfast/pool';
 import { describe, expect, test } from 'vitest';
 import type { DesiredService } from '../../ocf/pool/balancer.ts';
 import { changes, openConnections, readTable, tableText, wantedTable } from '../../ocf/pool/ipvs-rules.ts';

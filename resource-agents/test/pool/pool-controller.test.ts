@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { type PoolServer, readServer } from '@holdfast/model';
+import { type PoolServer, readServer } from '@holdfast/pool';
 import { expect, test, vi } from 'vitest';
 import type { Balancer, DesiredService } from '../../ocf/pool/balancer.ts';
 import { PoolController } from '../../ocf/pool/pool-controller.ts';

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { findByEnvironment } from '@holdfast/agent-sdk';
-import { isGoodStatus, readServer, serverText } from '@holdfast/model';
+import { isGoodStatus, readServer, serverText } from '@holdfast/pool';
 import { describe, expect, test } from 'vitest';
 import { checkServer } from '../../ocf/pool/check-server.ts';
 import { readSettings } from '../../ocf/pool/read-settings.ts';

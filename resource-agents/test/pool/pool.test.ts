@@ -2,7 +2,7 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type PoolServer, readServer } from '@holdfast/model';
+import { type PoolServer, readServer } from '@holdfast/pool';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { countTrackedConnections } from '../../ocf/pool/conntrack.ts';
 import { BuiltAgents, isMissing } from '../built-agents.ts';

@@ -1,4 +1,4 @@
-import { replicaWarnings } from '@holdfast/model';
+import { replicaWarnings } from '@holdfast/replication';
 import { expect, test } from 'vitest';
 import { toleratedAgeMs } from '../../ocf/postgres/last-backup.ts';
 

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { replicaReportFromText, replicationRecordFromText } from '@holdfast/model';
+import { replicaReportFromText, replicationRecordFromText } from '@holdfast/replication';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 import { PostgresNode, PROGRAMS, prepareNodes } from '../postgres-node.ts';

@@ -2,7 +2,7 @@
 
 import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replicaReportFromText } from '@holdfast/model';
+import { replicaReportFromText } from '@holdfast/replication';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { scaled } from '../../../test/harness/timing.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';

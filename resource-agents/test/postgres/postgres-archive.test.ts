@@ -2,7 +2,11 @@
 
 import { appendFileSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replicaReportFromText, replicationRecordFromText, replicationRecordToText } from '@holdfast/model';
+import {
+  replicaReportFromText,
+  replicationRecordFromText,
+  replicationRecordToText,
+} from '@holdfast/replication';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 import { PostgresNode, PROGRAMS, prepareNodes } from '../postgres-node.ts';

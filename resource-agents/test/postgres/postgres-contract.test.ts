@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { obstacleText, rehearse, replicaReportFromText, replicaWarnings } from '@holdfast/model';
+import { obstacleText, rehearse, replicaReportFromText, replicaWarnings } from '@holdfast/replication';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';

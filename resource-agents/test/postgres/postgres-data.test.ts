@@ -19,7 +19,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentContext, executeAction, parameter } from '@holdfast/agent-sdk';
-import { compareData, dataPositionFromText, dataPositionToText } from '@holdfast/model';
+import { compareData, dataPositionFromText, dataPositionToText } from '@holdfast/replication';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { changeSettings, replaceStagingPath } from '../../ocf/postgres/auto-conf.ts';
 import { pgdataFullReason } from '../../ocf/postgres/data-files.ts';

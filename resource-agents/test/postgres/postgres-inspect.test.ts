@@ -2,7 +2,7 @@
 
 import { appendFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replicaReportFromText } from '@holdfast/model';
+import { replicaReportFromText } from '@holdfast/replication';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { unitHazards } from '../../shared/database/enabled-units.ts';
 import { BuiltAgents, isMissing, isRoot } from '../built-agents.ts';

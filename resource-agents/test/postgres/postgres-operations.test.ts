@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { replicaReportFromText } from '@holdfast/model';
+import { replicaReportFromText } from '@holdfast/replication';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { scaled } from '../../../test/harness/timing.ts';
 import { slotName } from '../../ocf/postgres/slot-names.ts';

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { obstacleText, REINIT_RESPONSE, rehearse, replicaReportFromText } from '@holdfast/model';
+import { obstacleText, REINIT_RESPONSE, rehearse, replicaReportFromText } from '@holdfast/replication';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { postmasterPid, signalAll } from '../../shared/processes/server-processes.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';

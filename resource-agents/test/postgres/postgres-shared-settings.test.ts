@@ -2,7 +2,7 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replicaReportFromText } from '@holdfast/model';
+import { replicaReportFromText } from '@holdfast/replication';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { scaled } from '../../../test/harness/timing.ts';
 import { BuiltAgents, isMissing, isRoot } from '../built-agents.ts';

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseStatements } from '@holdfast/formats';
-import { drbdSettingsCommand, isDrbdFenced } from '@holdfast/model';
+import { drbdSettingsCommand, isDrbdFenced } from '@holdfast/replication';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { editConfiguration } from '../../../packages/libraries/admin/src/configuration/edit-configuration.ts';
 import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';

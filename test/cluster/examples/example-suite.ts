@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventText } from '@holdfast/client';
+import { eventText } from '@holdfast/admin';
 import { type ClusterEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';

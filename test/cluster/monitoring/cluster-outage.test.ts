@@ -2,8 +2,9 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { downtimeOf, incidentsIn } from '@holdfast/admin';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ControlClient, downtimeOf, incidentsIn } from '../../../packages/libraries/client/src/index.ts';
+import { ControlClient } from '../../../packages/libraries/client/src/index.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';

@@ -19,13 +19,13 @@ import { readSbd } from '../../../packages/compat/importers/src/pacemaker/import
 import { readTime } from '../../../packages/libraries/admin/src/history/read-time.ts';
 import { parseHealthCheck } from '../../../packages/monitoring/health-checks/src/health-check-query.ts';
 import { decodeGossip } from '../../../packages/programs/daemon/src/lifecycle/gossip-codec.ts';
-import { PatternError } from '../../../packages/shared/model/src/pattern/pattern-error.ts';
-import { compileProgram } from '../../../packages/shared/model/src/pattern/program.ts';
-import { parsePattern } from '../../../packages/shared/model/src/pattern/syntax.ts';
 import { parseCalendarDuration } from '../../../packages/shared/model/src/rules/calendar-duration.ts';
 import { parseTime } from '../../../packages/shared/model/src/rules/parse-time.ts';
 import { encodeFrame, FrameDecoder } from '../../../packages/shared/protocol/src/framing.ts';
 import { decodeEnvelope } from '../../../packages/shared/protocol/src/peer/envelope-codec.ts';
+import { PatternError } from '../../../packages/shared/text/src/pattern/pattern-error.ts';
+import { compileProgram } from '../../../packages/shared/text/src/pattern/program.ts';
+import { parsePattern } from '../../../packages/shared/text/src/pattern/syntax.ts';
 import { decodeRequest, RECORD_BYTES } from '../../../resource-agents/ocf/dlm/plock-record.ts';
 import * as mariadb from '../../../resource-agents/ocf/mariadb/gtid.ts';
 import * as mysql from '../../../resource-agents/ocf/mysql/gtid-set.ts';

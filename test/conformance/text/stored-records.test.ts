@@ -1,5 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import * as model from '@holdfast/model';
+import * as replication from '@holdfast/replication';
 import { formatLine, readLines } from '@holdfast/store';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -8,7 +9,7 @@ import { formatDatabase } from '../../../packages/libraries/admin/src/database/f
 import { formatPool } from '../../../packages/libraries/admin/src/status/format-pool.ts';
 import { paint } from '../../../packages/libraries/admin/src/status/terminal-colours.ts';
 import { drillRecords } from '../../../packages/monitoring/drills/src/drill-records.ts';
-import { encodeCompactPoolState } from '../../../packages/shared/model/src/pool/compact-pool-state.ts';
+import { encodeCompactPoolState } from '../../../packages/shared/pool/src/compact-pool-state.ts';
 import { oddText, SEED } from './odd-text.ts';
 
 const RUNS = { seed: SEED, numRuns: 400 };
@@ -57,22 +58,22 @@ const report = (role: string) =>
 const SET_REPORT = `role=primary atMs=${NOW_MS} replicaSet=name%3Ds%20state%3Dprimary%20id%3D1%20self%3Da%20term%3D1%20members%3Da,n1,veh/b,n2,vh`;
 
 function useDatabase(recordText: string, replicaText: string): void {
-  const record = model.replicationRecordFromText(recordText);
+  const record = replication.replicationRecordFromText(recordText);
   const reports = [report('primary'), replicaText].flatMap(
-    (text, at) => model.replicaReportFromText(`n${at + 1}`, text) ?? [],
+    (text, at) => replication.replicaReportFromText(`n${at + 1}`, text) ?? [],
   );
-  const safeToLose = model.safeToLose(record, reports, NOW_MS);
-  const replicaSet = model.replicaSetState(reports, NOW_MS);
+  const safeToLose = replication.safeToLose(record, reports, NOW_MS);
+  const replicaSet = replication.replicaSetState(reports, NOW_MS);
   formatDatabase(
     { id: 'db', copies: reports, safeToLose, ...(record && { record }), ...(replicaSet && { replicaSet }) },
     NOW_MS,
     PLAIN,
   );
-  for (const each of reports) model.replicaReportToText(each);
-  model.isMerelyAdvanced(RECORD, recordText);
-  if (record) model.advancedRecord(record, reports);
+  for (const each of reports) replication.replicaReportToText(each);
+  replication.isMerelyAdvanced(RECORD, recordText);
+  if (record) replication.advancedRecord(record, reports);
   else
-    expect({ safeToLose, isNamed: model.isUnreadableRecord(recordText) }).toEqual({
+    expect({ safeToLose, isNamed: replication.isUnreadableRecord(recordText) }).toEqual({
       safeToLose: [],
       isNamed: true,
     });
@@ -85,8 +86,8 @@ test('a damaged replication record is unknown or usable', () => {
 test.each(['since=wal/9', 'since=constructor/9/', 'promotion-1=n1,1,0,/kept%2', 'promotion-1=n1'])(
   'a record with %s is unknown, and not a record that lacks this part',
   (part) => {
-    expect(model.replicationRecordFromText(RECORD)).toBeDefined();
-    expect(model.replicationRecordFromText(`${RECORD} ${part}`)).toBeUndefined();
+    expect(replication.replicationRecordFromText(RECORD)).toBeDefined();
+    expect(replication.replicationRecordFromText(`${RECORD} ${part}`)).toBeUndefined();
   },
 );
 
@@ -96,8 +97,8 @@ test('a damaged report is unknown or usable', () => {
 
 test('an agent can report any text', () => {
   fuzz(oddText, (trouble) => {
-    const text = model.replicaReportToText({ node: 'n1', role: 'replica', atMs: 1, trouble });
-    expect(model.replicaReportFromText('n1', text)?.trouble).toBe(trouble.toWellFormed());
+    const text = replication.replicaReportToText({ node: 'n1', role: 'replica', atMs: 1, trouble });
+    expect(replication.replicaReportFromText('n1', text)?.trouble).toBe(trouble.toWellFormed());
   });
 });
 
@@ -114,7 +115,7 @@ test('a damaged pool state is unknown or can be displayed', () => {
   const pool = { service: 'c:1', backend: 'ipvs', servers: [server] };
   const json = retyped(pool).map((text) => encodeURIComponent(text));
   fuzz(fc.oneof(json, damaged(encodeCompactPoolState(pool))), (text) => {
-    const state = model.poolStateFromText(text);
+    const state = pool.poolStateFromText(text);
     if (state)
       expect(formatPool({ id: 'p', node: 'n1', ...state }, NOW_MS, PLAIN).join()).not.toContain('undefined');
   });
@@ -126,7 +127,10 @@ const DRBD_EVENTS =
   'volume:0 replication:Established peer-disk:UpToDate\nexists -\n';
 
 test('damaged output of DRBD is read without an exception', () => {
-  fuzz(damaged(DRBD_EVENTS), (text) => [model.readDrbdEvents(text), model.drbdStateFromText(text)]);
+  fuzz(damaged(DRBD_EVENTS), (text) => [
+    replication.readDrbdEvents(text),
+    replication.drbdStateFromText(text),
+  ]);
 });
 
 function withOption(set: string, name: string, value: string): model.Configuration {

@@ -1,4 +1,5 @@
-import { type Configuration, formatTable } from '@holdfast/model';
+import type { Configuration } from '@holdfast/model';
+import { formatTable } from '@holdfast/text';
 
 /** What the import did with a setting. `dropped` means that Holdfast has no equivalent. */
 export type OutcomeKind = 'kept' | 'changed' | 'dropped';

@@ -1,4 +1,4 @@
-import { type OptionRule, scanArguments } from '@holdfast/model';
+import { type OptionRule, scanArguments } from '@holdfast/text';
 import { CommandFailure, EXIT, HelpRequested } from './command-call.ts';
 
 export type { OptionRule };

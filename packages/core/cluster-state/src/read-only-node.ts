@@ -1,9 +1,9 @@
 import type { Consensus } from '@holdfast/consensus';
 import type { DeviceLevel, FenceDevice } from '@holdfast/fencing';
 import type { Membership } from '@holdfast/membership';
-import type { ClockReading, ConfigurationFacts, ResourceHistory, RuleTime } from '@holdfast/model';
+import type { ConfigurationFacts, ResourceHistory, RuleTime } from '@holdfast/model';
 import type { LogLevel } from '@holdfast/ports';
-import type { FieldsOf, StatusWarning, WaitReport } from '@holdfast/protocol';
+import type { ClockReading, FieldsOf, StatusWarning, WaitReport } from '@holdfast/protocol';
 import type { ReplicatedState } from './replicated/replicated-state.ts';
 import type { QuorumLossAction, TieState } from './tie-state.ts';
 

@@ -1,4 +1,5 @@
-import { FENCE_SBD, type FencingLevel, isSameNodeName, Pattern } from '@holdfast/model';
+import { FENCE_SBD, type FencingLevel, isSameNodeName } from '@holdfast/model';
+import { Pattern } from '@holdfast/text';
 import { deviceAgainst } from './device-rules.ts';
 import { switchesOutlets } from './fence-agent-traits.ts';
 import { canConfirm, canFence, type FenceAction, type FenceDevice } from './fence-device.ts';

@@ -1,5 +1,5 @@
 import type { ReplicatedState } from '@holdfast/cluster-state';
-import { type ClockReading, MAX_CLOCK_SKEW_MS } from '@holdfast/model';
+import { type ClockReading, MAX_CLOCK_SKEW_MS } from '@holdfast/protocol';
 import type { Timing } from './timing.ts';
 
 /** How long a step of this host's clock is ignored if no peer can confirm or contradict it. */

@@ -1,7 +1,6 @@
 import type { TimedPart } from '@holdfast/cluster-state';
-import { isSameTiming, timingFor } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
-import type { MemberTiming } from '@holdfast/protocol';
+import { isSameTiming, type MemberTiming, timingFor } from '@holdfast/protocol';
 import type { LocalMember } from './member/local-member.ts';
 import type { Uses } from './node-context.ts';
 import { consensusOptions, deriveTiming, toleranceOf } from './timing.ts';

@@ -1,7 +1,7 @@
 import type { ReplicatedState } from '@holdfast/cluster-state';
 import type { ConsensusOptions } from '@holdfast/consensus';
-import { type ConfigurationFacts, DETECTION_TIMEOUT_MS } from '@holdfast/model';
-import type { MemberTiming } from '@holdfast/protocol';
+import type { ConfigurationFacts } from '@holdfast/model';
+import { DETECTION_TIMEOUT_MS, type MemberTiming } from '@holdfast/protocol';
 
 /** The number of times that a watchdog is fed within its timeout. */
 export const WATCHDOG_FEEDINGS = 8;

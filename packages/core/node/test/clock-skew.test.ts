@@ -2,8 +2,7 @@
 
 import { setClusterMaintenance } from '@holdfast/formats';
 import { CrmCluster, FENCING, joinMember, NODES } from '@holdfast/in-memory-cluster';
-import { clockSkews } from '@holdfast/model';
-import { warningsOf } from '@holdfast/protocol';
+import { clockSkews, warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { ClusterClock } from '../src/cluster-clock.ts';

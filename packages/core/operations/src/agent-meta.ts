@@ -3,10 +3,10 @@ import {
   type ConfigurationFacts,
   type GraphAction,
   isOwnAddressAgent,
-  isOwnDatabaseAgent,
   ownershipSubject,
   skippedEntriesMeta,
 } from '@holdfast/model';
+import { isOwnDatabaseAgent } from '@holdfast/replication';
 import { declaredMeta } from './declared-meta.ts';
 
 /** Adds the meta attributes that the executor and the address agents read. The policy engine passes on none of them. */

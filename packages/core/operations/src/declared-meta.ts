@@ -6,8 +6,8 @@ import {
   NODE_LOCAL,
   ownershipSubject,
   resourceValues,
-  UNFENCED_PROMOTION,
 } from '@holdfast/model';
+import { UNFENCED_PROMOTION } from '@holdfast/replication';
 
 type ActionResource = NonNullable<GraphAction['resource']>;
 

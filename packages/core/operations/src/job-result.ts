@@ -1,12 +1,6 @@
-import {
-  isOwnDatabaseAgent,
-  OCF,
-  OP_STATUS,
-  PROMOTION_DEFERRED_EXIT_CODE,
-  STARTING,
-  stateOfExitCode,
-} from '@holdfast/model';
+import { OCF, OP_STATUS, STARTING, stateOfExitCode } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
+import { isOwnDatabaseAgent, PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/replication';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 
 /** The result that replaces "stopped" while a start that could not be killed may still take effect. */

@@ -1,6 +1,7 @@
-import { type Configuration, isMerelyAdvanced, redactForAudit, secretTest } from '@holdfast/model';
+import { type Configuration, redactForAudit, secretTest } from '@holdfast/model';
 import type { AuditRecord } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
+import { isMerelyAdvanced } from '@holdfast/replication';
 import { changeDifference, type Touched, touchedBetween, touchedBy } from './change-difference.ts';
 import { drainAction } from './drain-lock.ts';
 

@@ -1,8 +1,11 @@
 import { isVotePresent, nodesWithOtherTiming, refusal, storesNothing } from '@holdfast/cluster-state';
-import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS } from '@holdfast/model';
-import type { NodeContext, Respond } from '@holdfast/node';
-import { authorshipOf, toleranceOf } from '@holdfast/node';
-import type { ApiRequest, TimingAnswer } from '@holdfast/protocol';
+import { authorshipOf, type NodeContext, type Respond, toleranceOf } from '@holdfast/node';
+import {
+  type ApiRequest,
+  DETECTION_TIMEOUT_MS,
+  SILENCE_TOLERANCE_MS,
+  type TimingAnswer,
+} from '@holdfast/protocol';
 import { commitResponse } from './commit-response.ts';
 
 type Request = Extract<ApiRequest, { kind: 'timing' }>;

@@ -1,6 +1,7 @@
-import { findUnchosenModes, HoldfastError, OWN_DATABASE_AGENTS } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
 import type { NodeContext } from '@holdfast/node';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
+import { findUnchosenModes, OWN_DATABASE_AGENTS } from '@holdfast/replication';
 import { changeError, type ProposedChange } from './proposed-change.ts';
 
 /** Refuses to create a database without a spare replica and without a mode, or to take its mode away. */

@@ -1,6 +1,7 @@
 import { readConfiguration } from '@holdfast/formats';
 import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
-import { type RevisionedConfiguration, resourceValues, STRICT_DEFAULT_LEVEL } from '@holdfast/model';
+import { type RevisionedConfiguration, resourceValues } from '@holdfast/model';
+import { STRICT_DEFAULT_LEVEL } from '@holdfast/replication';
 import { expect, test, vi } from 'vitest';
 import { unchosenModeError } from '../src/unchosen-mode-error.ts';
 

@@ -1,5 +1,4 @@
-import { clockSkews } from '@holdfast/model';
-import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import { clockSkews, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
 
 /** Returns a warning for each wall clock that the others contradict. */

@@ -1,4 +1,13 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
+import { privateAttribute, replicationRecordName, resourceValues } from '@holdfast/model';
+import {
+  type LossForecast,
+  type LostService,
+  type ResourceReport,
+  type StatusWarning,
+  statusWarning,
+  type WarningCode,
+} from '@holdfast/protocol';
 import {
   acceptedLoss,
   blocksCommits,
@@ -8,23 +17,12 @@ import {
   lastingObstacles,
   obstacleText,
   oneDiskCommand,
-  privateAttribute,
   replicaProblem,
   replicaReportFromText,
   replicaSetState,
   replicationRecordFromText,
-  replicationRecordName,
   replicaWarnings,
-  resourceValues,
-} from '@holdfast/model';
-import {
-  type LossForecast,
-  type LostService,
-  type ResourceReport,
-  type StatusWarning,
-  statusWarning,
-  type WarningCode,
-} from '@holdfast/protocol';
+} from '@holdfast/replication';
 import type { StatusView } from './status-view.ts';
 
 /** The state of replicated databases that the policy engine cannot see in their promotion scores. */

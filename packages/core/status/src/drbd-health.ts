@@ -1,14 +1,5 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
 import {
-  DRBD_FENCING_ADVICE,
-  type DrbdFlag,
-  type DrbdState,
-  drbdResources,
-  drbdStateAttribute,
-  drbdStateFromText,
-  drbdSuccessors,
-} from '@holdfast/model';
-import {
   type LostService,
   type ResourceReport,
   type StatusReport,
@@ -18,6 +9,15 @@ import {
   warningFields,
   warningsOf,
 } from '@holdfast/protocol';
+import {
+  DRBD_FENCING_ADVICE,
+  type DrbdFlag,
+  type DrbdState,
+  drbdResources,
+  drbdStateAttribute,
+  drbdStateFromText,
+  drbdSuccessors,
+} from '@holdfast/replication';
 import type { StatusView } from './status-view.ts';
 
 /** The state of the DRBD devices, which the agent's exit codes do not show. */

@@ -1,10 +1,12 @@
-import { findingsFromText, lastingObstacles, obstacleText, UNCHECKED_ATTRIBUTE } from '@holdfast/model';
 import {
+  findingsFromText,
   type ReadinessReport,
   type ResourceReport,
   type StatusWarning,
   statusWarning,
+  UNCHECKED_ATTRIBUTE,
 } from '@holdfast/protocol';
+import { lastingObstacles, obstacleText } from '@holdfast/replication';
 import { instanceReportsOf } from './database-health.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { StatusView } from './status-view.ts';

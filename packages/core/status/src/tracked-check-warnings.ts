@@ -1,6 +1,12 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
-import { admissionOf, FAILING_CHECKS_PREFIX, privateAttribute, type Rule } from '@holdfast/model';
-import { type LostService, type StatusReport, type StatusWarning, statusWarning } from '@holdfast/protocol';
+import { admissionOf, privateAttribute, type Rule } from '@holdfast/model';
+import {
+  FAILING_CHECKS_PREFIX,
+  type LostService,
+  type StatusReport,
+  type StatusWarning,
+  statusWarning,
+} from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
 
 /** Warns about the failing checks that trackers have published. They fail no resource, but they cost redundancy. */

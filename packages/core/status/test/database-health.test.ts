@@ -1,11 +1,7 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
-import {
-  type CopyReport,
-  privateAttribute,
-  replicaReportToText,
-  replicationRecordToText,
-} from '@holdfast/model';
+import { privateAttribute } from '@holdfast/model';
 import type { ResourceReport } from '@holdfast/protocol';
+import { type CopyReport, replicaReportToText, replicationRecordToText } from '@holdfast/replication';
 import { describe, expect, test } from 'vitest';
 import { ConfigurationFacts } from '../../../shared/model/src/configuration/configuration-facts.ts';
 import type { ReportRegistry } from '../../cluster-state/src/reports/report-registry.ts';

@@ -1,6 +1,6 @@
 import { CrmCluster, FENCING, forecastLoss } from '@holdfast/in-memory-cluster';
-import { drbdStateAttribute } from '@holdfast/model';
 import { type StatusReport, warningsOf } from '@holdfast/protocol';
+import { drbdStateAttribute } from '@holdfast/replication';
 import { expect, test } from 'vitest';
 
 const CONFIGURATION = `${FENCING}

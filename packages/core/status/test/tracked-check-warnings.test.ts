@@ -1,4 +1,5 @@
-import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
+import { privateAttribute } from '@holdfast/model';
+import { FAILING_CHECKS_PREFIX } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { trackedCheckWarnings } from '../src/tracked-check-warnings.ts';
 

@@ -1,4 +1,4 @@
-import { expandVariables } from '@holdfast/model';
+import { expandVariables } from '@holdfast/text';
 import { currentAction } from './current-action.ts';
 import { AgentError } from './exit-code.ts';
 import type { Parameters, ParameterValues } from './parameter.ts';

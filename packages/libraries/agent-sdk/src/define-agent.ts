@@ -1,4 +1,4 @@
-import type { CopyReport } from '@holdfast/model';
+import type { CopyReport } from '@holdfast/replication';
 import type { AgentContext } from './agent-context.ts';
 import type { ActionResult } from './exit-code.ts';
 import type { Parameters } from './parameter.ts';

@@ -1,4 +1,4 @@
-import { replicaReportToText } from '@holdfast/model';
+import { replicaReportToText } from '@holdfast/replication';
 import { openTrace } from './action-trace.ts';
 import { recordActive, wasActive } from './active-marker.ts';
 import { AgentContext } from './agent-context.ts';

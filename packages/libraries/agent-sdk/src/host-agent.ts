@@ -1,5 +1,5 @@
 import { writeSync } from 'node:fs';
-import type { HostedRequest, HostedResponse } from '@holdfast/model';
+import type { HostedRequest, HostedResponse } from '@holdfast/protocol';
 import type { Agent } from './define-agent.ts';
 import { executeAction } from './execute-action.ts';
 import { type ActionResult, EXIT_CODE } from './exit-code.ts';

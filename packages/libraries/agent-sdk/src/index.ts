@@ -5,7 +5,7 @@ export {
   poolStateFromText,
   poolStateName,
   poolStateToText,
-} from '@holdfast/model';
+} from '@holdfast/pool';
 export { pathExists, unlessAbsent } from './absence.ts';
 export { AgentContext, type CommandOptions } from './agent-context.ts';
 export { Claim, type ClaimOwner } from './claim.ts';

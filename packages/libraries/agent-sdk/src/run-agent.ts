@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
-import { HOST_ACTION, PRESTART_ACTION, type PrestartedAction, STARTUP_SIGNS } from '@holdfast/model';
+import { HOST_ACTION, PRESTART_ACTION, type PrestartedAction, STARTUP_SIGNS } from '@holdfast/protocol';
 import type { Agent } from './define-agent.ts';
 import { executeAction } from './execute-action.ts';
 import { hostAgent, reasonLine } from './host-agent.ts';

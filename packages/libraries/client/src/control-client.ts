@@ -1,10 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import {
-  type ClusterInformation,
-  type ConfigurationChange,
-  HoldfastError,
-  outlastElection,
-} from '@holdfast/model';
+import { type ClusterInformation, type ConfigurationChange, HoldfastError } from '@holdfast/model';
 import {
   type AgentsReport,
   type AlertTest,
@@ -25,6 +20,7 @@ import {
   type Incident,
   type InitRequest,
   type MachinesReport,
+  outlastElection,
   type PageAuthority,
   type PageAuthorityReport,
   type PageTokenAnswer,

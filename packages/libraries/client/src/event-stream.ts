@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
-import { EventStreamParser, HoldfastError, type StreamEvent } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
 import type { ClusterEvent, StatusReport } from '@holdfast/protocol';
+import { EventStreamParser, type StreamEvent } from '@holdfast/text';
 
 const EVENT_LIMIT_BYTES = 16 * 1024 * 1024;
 

@@ -1,4 +1,5 @@
-import { type ClusterInformation, type PlannedCost, plannedCosts, reportedDatabases } from '@holdfast/model';
+import type { ClusterInformation } from '@holdfast/model';
+import { type PlannedCost, plannedCosts, reportedDatabases } from '@holdfast/replication';
 import type { TransitionPreview } from '@holdfast/what-if';
 
 /**

@@ -5,7 +5,6 @@ import {
   type ClusterInformation,
   type Configuration,
   changeToJson,
-  consentError,
   diffConfigurations,
   HoldfastError,
   parseDurationMs,
@@ -22,6 +21,7 @@ import {
   type StatusReport,
   withBundlesSplit,
 } from '@holdfast/protocol';
+import { consentError } from '@holdfast/replication';
 import { type DrillActions, edited } from './drill-actions.ts';
 import { drillCosts } from './drill-costs.ts';
 import { drillRecords } from './drill-records.ts';

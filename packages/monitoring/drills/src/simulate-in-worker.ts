@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type { ClusterInformation, PlannedChange } from '@holdfast/model';
+import type { ClusterInformation } from '@holdfast/model';
+import type { PlannedChange } from '@holdfast/replication';
 import type { InjectedEvents, TransitionPreview } from '@holdfast/what-if';
 
 /** A request to a worker thread to simulate the transition that a drill or a change would cause. */

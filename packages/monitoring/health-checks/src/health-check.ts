@@ -1,6 +1,6 @@
 import { degradedInstances, instancesOf, isServing, isSteady } from '@holdfast/health';
-import { type CopyReport as DatabaseReport, isOwnDatabaseAgent } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import { type CopyReport as DatabaseReport, isOwnDatabaseAgent } from '@holdfast/replication';
 import type { HealthCheckQuery, RequiredRole } from './health-check-query.ts';
 import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-response.ts';
 

@@ -1,5 +1,5 @@
-import type { CopyReport as DatabaseReport } from '@holdfast/model';
 import type { CopyReport, ResourceReport } from '@holdfast/protocol';
+import type { CopyReport as DatabaseReport } from '@holdfast/replication';
 
 /** The fields of Patroni's `GET /patroni` that the cluster knows, under Patroni's names. */
 export interface PatroniDocument {

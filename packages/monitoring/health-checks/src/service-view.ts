@@ -1,5 +1,6 @@
-import { privateAttribute, replicaReportFromText, replicationRecordName } from '@holdfast/model';
+import { privateAttribute, replicationRecordName } from '@holdfast/model';
 import type { DaemonView, StatusReport } from '@holdfast/protocol';
+import { replicaReportFromText } from '@holdfast/replication';
 import type { Replication, ServiceView } from './health-check.ts';
 
 /** Builds the view from local state, so that no health check waits for a peer. Null if not a member. */

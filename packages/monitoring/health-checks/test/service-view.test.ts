@@ -1,10 +1,6 @@
-import {
-  type CopyReport,
-  privateAttribute,
-  replicaReportToText,
-  replicationRecordName,
-} from '@holdfast/model';
+import { privateAttribute, replicationRecordName } from '@holdfast/model';
 import type { DaemonView } from '@holdfast/protocol';
+import { type CopyReport, replicaReportToText } from '@holdfast/replication';
 import { expect, test } from 'vitest';
 import { viewOfServices } from '../src/service-view.ts';
 

@@ -1,5 +1,5 @@
 import { defaultDevDirectory } from '@holdfast/admin';
-import { formatTable, quoteForShell } from '@holdfast/model';
+import { formatTable, quoteForShell } from '@holdfast/text';
 import type { DevCluster } from './dev-cluster.ts';
 import type { RunnableExample } from './machines/start-example.ts';
 

@@ -22,7 +22,6 @@ export {
   withdrawnAvailability,
   withdrawnServices,
 } from './change/withdrawn-availability.ts';
-export * from './clock-skew.ts';
 export {
   ADDRESS_AGENTS,
   addressParameters,
@@ -49,6 +48,8 @@ export {
   promotedOwnership,
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
+export * from './configuration/database-records.ts';
+export { DRILL_CALENDAR_PREFIX, DRILLS_SET, RUNNING_DRILL } from './configuration/drill-property-set.ts';
 export {
   fencesOnFailure,
   GUARANTEE,
@@ -101,58 +102,14 @@ export {
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';
 export { type EndingTimeout, TIMEOUT_LIMIT, withUnitStopTimeout } from './configuration/unit-stop-timeout.ts';
-export * from './detection-timing.ts';
-export * from './drbd/drbd-fencing.ts';
-export * from './drbd/drbd-output.ts';
-export * from './drbd/drbd-resources.ts';
-export * from './drbd/drbd-state.ts';
-export { DRILL_CALENDAR_PREFIX, DRILLS_SET, RUNNING_DRILL } from './drills/drill-property-set.ts';
 export * from './errors/catalogue.ts';
 export * from './errors/catalogue-entry.ts';
 export * from './errors/holdfast-error.ts';
 export * from './graph/action-graph.ts';
-export * from './hosted-agent.ts';
 export { changeFromJson, changeToJson } from './json/change-codec.ts';
 export * as codec from './json/codec.ts';
 export { configurationToJson } from './json/configuration-codec.ts';
 export * from './limits.ts';
-export { Pattern } from './pattern/pattern.ts';
-export * from './pool/pool-server.ts';
-export * from './pool/pool-state.ts';
-export type * from './pool/pool-state-types.ts';
-export * from './pool/validate-pool.ts';
-export * from './readiness.ts';
-export * from './replication/acknowledgement.ts';
-export { catchUpProblem } from './replication/catch-up.ts';
-export * from './replication/checkpoint-request.ts';
-export * from './replication/current-costs.ts';
-export * from './replication/data-position.ts';
-export * from './replication/inspectable-databases.ts';
-export { decodeKeyValues, encodeKeyValues } from './replication/key-value-encoding.ts';
-export {
-  dataLeftBehind,
-  disposableKinds,
-  type LocalData,
-} from './replication/local-data.ts';
-export * from './replication/planned-costs.ts';
-export * from './replication/promotion-choice.ts';
-export * from './replication/recorded-position.ts';
-export * from './replication/rehearsal.ts';
-export * from './replication/reinit-request.ts';
-export { withRecordsRenamed } from './replication/renamed-databases.ts';
-export * from './replication/replica-report.ts';
-export * from './replication/replica-set.ts';
-export type { SetMember } from './replication/replica-set-view.ts';
-export * from './replication/replication-record.ts';
-export {
-  blocksCommits,
-  choiceWithoutPrimary,
-  isStaleReport,
-  replicaProblem,
-  safeToLose,
-} from './replication/safe-to-lose.ts';
-export * from './replication/shared-configuration.ts';
-export * from './replication/synchronous-mode.ts';
 export { expandSubmatches } from './rules/attribute-expression.ts';
 export { calendarFromEpoch, formatDateText, formatUtc } from './rules/calendar.ts';
 export { addDuration, type CalendarDuration, parseCalendarDuration } from './rules/calendar-duration.ts';
@@ -172,8 +129,6 @@ export * from './status/poison-pill.ts';
 export * from './status/restrictions.ts';
 export * from './status/secret-digests.ts';
 export * from './status/ticket-lapse.ts';
-export * from './tracked-checks.ts';
-export { describeUnitRisk, UNIT_RISK_KINDS, type UnitRisk } from './unit-risk.ts';
 export { checkEntity } from './validate/check-entity.ts';
 export { PCMK_PARAMETERS } from './validate/device-parameters.ts';
 export { factsOf } from './validate/entity-facts.ts';
@@ -205,12 +160,7 @@ export { valueProblem } from './validate/value-syntax.ts';
 export * from './values/address-list.ts';
 export * from './values/agent-name.ts';
 export * from './values/boolean.ts';
-export * from './values/control-characters.ts';
 export * from './values/duration.ts';
-export * from './values/edit-distance.ts';
-export { errorLineIn } from './values/error-line.ts';
-export * from './values/event-stream.ts';
-export * from './values/expand-variables.ts';
 export * from './values/instance-id.ts';
 export * from './values/instance-role.ts';
 export * from './values/ip-address.ts';
@@ -221,11 +171,8 @@ export * from './values/node-attribute.ts';
 export * from './values/objects-in.ts';
 export * from './values/ocf-code.ts';
 export * from './values/operation-status.ts';
-export * from './values/quote-for-shell.ts';
-export * from './values/scan-arguments.ts';
 export * from './values/score.ts';
 export * from './values/secret-names.ts';
 export * from './values/secret-references.ts';
 export * from './values/secret-values.ts';
-export * from './values/table.ts';
 export { DEFAULT_TRACE_DIRECTORY } from './values/trace-directory.ts';

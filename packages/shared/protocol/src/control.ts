@@ -1,4 +1,5 @@
-import type { ClusterInformation, CostKind, ErrorCode } from '@holdfast/model';
+import type { ClusterInformation, ErrorCode } from '@holdfast/model';
+import type { CostKind } from '@holdfast/replication';
 import type { Author } from './author.ts';
 import type { ClaimRequest } from './claim.ts';
 import type { PageTokenChange } from './dashboard-auth.ts';

@@ -1,5 +1,5 @@
-import type { UnitRisk } from '@holdfast/model';
 import type { MemberTiming } from './member-timing.ts';
+import type { UnitRisk } from './unit-risk.ts';
 
 /** Body of POST /v1/init. */
 export interface InitRequest {

@@ -1,4 +1,4 @@
-import type { CostKind } from '@holdfast/model';
+import type { CostKind } from '@holdfast/replication';
 
 /**
  * The phase of a drain. `moving`: the node's resources move away. `running`: the command runs. `rebooting`: the command

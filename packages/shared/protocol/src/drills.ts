@@ -1,4 +1,4 @@
-import type { CostKind } from '@holdfast/model';
+import type { CostKind } from '@holdfast/replication';
 
 /** The request protocol over which nodes coordinate failover drills: DrillMessage. */
 export const DRILL_PROTOCOL = '/holdfast/drill/1';

@@ -1,4 +1,5 @@
-import { type Constraint, DEFAULT_TIMING } from '@holdfast/model';
+import type { Constraint } from '@holdfast/model';
+import { DEFAULT_TIMING } from '@holdfast/protocol';
 import { checkRecoveryTime, type RecoveryPhases, type RecoveryTime } from './checkers/l9-recovery-time.ts';
 import type { SeedOptions, SeedResult } from './run-seed.ts';
 import { Scenario } from './scenario.ts';

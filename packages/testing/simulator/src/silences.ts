@@ -1,4 +1,4 @@
-import { SILENCE_TOLERANCE_MS } from '@holdfast/model';
+import { SILENCE_TOLERANCE_MS } from '@holdfast/protocol';
 import type { SeedOptions, SeedResult } from './run-seed.ts';
 import { Scenario } from './scenario.ts';
 import type { ClusterDesign } from './workload/cluster-design.ts';

@@ -1,13 +1,12 @@
+import { isTrue, OCF } from '@holdfast/model';
+import type { AgentRun } from '@holdfast/ports';
 import {
   DRBD_FENCING_ADVICE,
   DRBD_FENCING_LEVEL,
   drbdSettingsCommand,
   isDrbdFenced,
-  isTrue,
-  OCF,
   UNFENCED_PROMOTION,
-} from '@holdfast/model';
-import type { AgentRun } from '@holdfast/ports';
+} from '@holdfast/replication';
 import type { Invocation } from './invocation.ts';
 
 /**

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorLineIn, isOwnAddressAgent, OCF, OP_STATUS, STARTING } from '@holdfast/model';
+import { isOwnAddressAgent, OCF, OP_STATUS, STARTING } from '@holdfast/model';
 import { type AgentResult, type AgentRun, type AgentRunner, assert, type Logger } from '@holdfast/ports';
+import { errorLineIn } from '@holdfast/text';
 import type { OutputRedactor } from '../secrets/output-redactor.ts';
 import { type ResolvedParameters, referencesOf } from '../secrets/resolve-secrets.ts';
 import {

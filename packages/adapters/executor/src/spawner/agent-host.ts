@@ -1,11 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
-import {
-  escapeControlCharacters,
-  HOST_ACTION,
-  type HostedRequest,
-  type HostedResponse,
-} from '@holdfast/model';
+import { HOST_ACTION, type HostedRequest, type HostedResponse } from '@holdfast/protocol';
+import { escapeControlCharacters } from '@holdfast/text';
 import { LineSplitter } from './line-splitter.ts';
 import { killMarked } from './process-control.ts';
 

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { HOST_DECLINED_CODE, type HostedResponse } from '@holdfast/model';
+import { HOST_DECLINED_CODE, type HostedResponse } from '@holdfast/protocol';
 import { AgentHost } from './agent-host.ts';
 import { BoundedOutput } from './bounded-output.ts';
 import {

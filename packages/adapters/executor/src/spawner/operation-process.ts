@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { STARTUP_SIGNS } from '@holdfast/model';
+import { STARTUP_SIGNS } from '@holdfast/protocol';
 import { BoundedOutput } from './bounded-output.ts';
 import { type Child, posixSpawn } from './posix-spawn.ts';
 import { actionInput } from './prestarted-agents.ts';

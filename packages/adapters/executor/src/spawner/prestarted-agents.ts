@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { PRESTART_ACTION, type PrestartedAction } from '@holdfast/model';
+import { PRESTART_ACTION, type PrestartedAction } from '@holdfast/protocol';
 import { fileVersion } from './hosted-agents.ts';
 import { OPERATION_MARK, type PrestartRequest, prestartMark, type SpawnRequest } from './spawn-protocol.ts';
 

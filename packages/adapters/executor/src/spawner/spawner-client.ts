@@ -2,8 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { isShortage, OCF } from '@holdfast/model';
+import { OCF } from '@holdfast/model';
 import { assert, type Logger } from '@holdfast/ports';
+import { isShortage } from '@holdfast/protocol';
 import { LineSplitter } from './line-splitter.ts';
 import {
   type FromSpawner,

@@ -4,7 +4,7 @@
  * spawner kills the operations in flight, leaves started services running, and exits.
  */
 import { dirname } from 'node:path';
-import { BACKGROUND_EXIT } from '@holdfast/model';
+import { BACKGROUND_EXIT } from '@holdfast/protocol';
 import { AddressWatcher } from './address-watcher.ts';
 import { restorePriority } from './cpu-priority.ts';
 import { HostedAgents, type RunningOperation } from './hosted-agents.ts';

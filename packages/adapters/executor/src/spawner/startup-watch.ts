@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { readProcessStat } from '@holdfast/linux';
-import { STARTUP_SIGNS } from '@holdfast/model';
+import { STARTUP_SIGNS } from '@holdfast/protocol';
 
 const CHECK_MS = 1000;
 /** How the dynamic loader and Node.js report a lack of memory or file descriptors. */

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { quoteForShell, TIMER_RECORDS_SET, timerRecordName } from '@holdfast/model';
+import { TIMER_RECORDS_SET, timerRecordName } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/text';
 import { Interruption } from './systemctl-session.ts';
 import type { UnitOperation } from './unit-operation.ts';
 

@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
-import { errorLineIn } from '@holdfast/model';
+import { errorLineIn } from '@holdfast/text';
 import type { Query } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { UnitOperation } from './unit-operation.ts';

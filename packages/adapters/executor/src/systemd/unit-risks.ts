@@ -1,4 +1,4 @@
-import type { UnitRisk } from '@holdfast/model';
+import type { UnitRisk } from '@holdfast/protocol';
 import { showUnits } from './known-units.ts';
 import { unitOf } from './unit-name.ts';
 import type { SystemctlQuery, UnitProperties } from './unit-properties.ts';

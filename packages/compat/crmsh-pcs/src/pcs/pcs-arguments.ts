@@ -1,6 +1,7 @@
 import type { StatusReport } from '@holdfast/client';
 import type { AdvisedAction, ConfigurationDraft, UniqueGroup, XmlElement } from '@holdfast/formats';
-import { HoldfastError, type NodeState, type OptionRule, scanArguments } from '@holdfast/model';
+import { HoldfastError, type NodeState } from '@holdfast/model';
+import { type OptionRule, scanArguments } from '@holdfast/text';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import type { MembersView } from './views/members-view.ts';
 

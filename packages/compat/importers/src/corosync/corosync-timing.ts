@@ -1,4 +1,4 @@
-import { DEFAULT_TIMING, DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS, timingFor } from '@holdfast/model';
+import { DEFAULT_TIMING, DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS, timingFor } from '@holdfast/protocol';
 import type { MachineSettings, Outcome } from '../import-result.ts';
 import { type CorosyncSection, entryOf } from './parse-corosync.ts';
 

@@ -1,4 +1,5 @@
-import { DETECTION_TIMEOUT_MS, formatDuration } from '@holdfast/model';
+import { formatDuration } from '@holdfast/model';
+import { DETECTION_TIMEOUT_MS } from '@holdfast/protocol';
 import { type BlockReader, numberIn } from './block-reader.ts';
 import type { ReportOutcome } from './line-outcomes.ts';
 

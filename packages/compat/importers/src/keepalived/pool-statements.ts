@@ -1,4 +1,4 @@
-import { POOL_COUNTS } from '@holdfast/model';
+import { POOL_COUNTS } from '@holdfast/pool';
 import type { ReportOutcome } from './line-outcomes.ts';
 import { cloneStatement, type Parameters, parametersByNode } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';

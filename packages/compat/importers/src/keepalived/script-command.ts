@@ -1,4 +1,4 @@
-import { quoteForShell } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/text';
 import type { Outcome } from '../import-result.ts';
 import { BlockReader } from './block-reader.ts';
 import type { ReportOutcome } from './line-outcomes.ts';

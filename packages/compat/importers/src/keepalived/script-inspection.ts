@@ -1,4 +1,4 @@
-import { KEEPALIVED_STOP } from '@holdfast/model';
+import { KEEPALIVED_STOP } from '@holdfast/protocol';
 import type { ParsedHost } from './parsed-host.ts';
 
 /** What a script does to keepalived. Many recipes give up the virtual IP by stopping it. */

@@ -1,4 +1,4 @@
-import { quoteForShell } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/text';
 import type { Outcome } from '../import-result.ts';
 import type { ReportOutcome } from './line-outcomes.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';

@@ -1,6 +1,7 @@
 import { printConfiguration, readConfiguration } from '@holdfast/formats';
 import { formatImportNotes, type ImportResult, importKeepalived } from '@holdfast/importers';
-import { parseAddressList, poolProblem, primitivesOf, validateConfiguration } from '@holdfast/model';
+import { parseAddressList, primitivesOf, validateConfiguration } from '@holdfast/model';
+import { poolProblem } from '@holdfast/pool';
 import { describe, expect, test } from 'vitest';
 import { BALANCERS } from './balancers.ts';
 import { SAMPLES } from './configurations.ts';

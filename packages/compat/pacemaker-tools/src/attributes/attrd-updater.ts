@@ -1,11 +1,11 @@
 import {
   nextAttributeValue,
-  Pattern,
   parseDurationMs,
   pendingAttribute,
   privateAttribute,
   TRANSIENT_UTILIZATION,
 } from '@holdfast/model';
+import { Pattern } from '@holdfast/text';
 import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { LeaderWait, timeoutMsOf } from '../leader-wait.ts';

@@ -1,4 +1,5 @@
-import { DC_VERSION, Pattern, pendingAttribute } from '@holdfast/model';
+import { DC_VERSION, pendingAttribute } from '@holdfast/model';
+import { Pattern } from '@holdfast/text';
 import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';

@@ -1,7 +1,8 @@
 // @module-tag system
 
 import { forecastLoss, service } from '@holdfast/in-memory-cluster';
-import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
+import { privateAttribute } from '@holdfast/model';
+import { FAILING_CHECKS_PREFIX } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { AVAILABLE, FLOATING, FloatingCluster, PAIR, PREFERS_N1, VIP, WEB } from './floating-cluster.ts';
 

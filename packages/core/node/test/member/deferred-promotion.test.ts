@@ -1,5 +1,5 @@
 import { CrmCluster, FENCING } from '@holdfast/in-memory-cluster';
-import { PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/model';
+import { PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/replication';
 import { expect, test } from 'vitest';
 
 /** Lets the first promotion exit with the code of a deferral. */

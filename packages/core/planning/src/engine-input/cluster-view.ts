@@ -11,17 +11,15 @@ import {
   type ClusterInformation,
   type ConfigurationFacts,
   cibHeader,
-  isCheckpointRequest,
-  isDrbdState,
-  isPoolState,
   isPrivateAttribute,
-  isReinitRequest,
   isReplicationReport,
   type NodeState,
   type OwnedInstance,
   type ResourceHistory,
   TRANSIENT_UTILIZATION,
 } from '@holdfast/model';
+import { isPoolState } from '@holdfast/pool';
+import { isCheckpointRequest, isDrbdState, isReinitRequest } from '@holdfast/replication';
 import { restartWaits } from '../restart-rule.ts';
 import { ownedInstances } from './owned-instances.ts';
 

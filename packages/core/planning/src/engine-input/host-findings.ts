@@ -1,12 +1,6 @@
 import { provesStopped, type ReportedState } from '@holdfast/cluster-state';
-import {
-  FENCE_SBD,
-  findingsFromText,
-  type ResourceHistory,
-  SBD_ATTRIBUTE,
-  SBD_RECORD_LEVEL,
-  UNREADY_ATTRIBUTE,
-} from '@holdfast/model';
+import { FENCE_SBD, type ResourceHistory, SBD_ATTRIBUTE, SBD_RECORD_LEVEL } from '@holdfast/model';
+import { findingsFromText, UNREADY_ATTRIBUTE } from '@holdfast/protocol';
 import type { ClusterViewOptions } from './cluster-view.ts';
 import type { NodeRestriction } from './node-restrictions.ts';
 

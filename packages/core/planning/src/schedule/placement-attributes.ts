@@ -4,8 +4,8 @@ import {
   type ConfiguredNode,
   isReplicationRecord,
   SBD_ATTRIBUTE,
-  UNREADY_ATTRIBUTE,
 } from '@holdfast/model';
+import { UNREADY_ATTRIBUTE } from '@holdfast/protocol';
 
 /** Prefixes of the node attributes that the policy engine reads regardless of the configuration. */
 const BUILT_IN_PREFIX = /^(#|master-|fail-count-|last-failure-)/;

@@ -2,7 +2,7 @@
 
 import { headlineOf } from '@holdfast/health';
 import { forecastLoss, monitored, StackCluster } from '@holdfast/in-memory-cluster';
-import { findingsToText, type ReadinessFinding, UNREADY_ATTRIBUTE } from '@holdfast/model';
+import { findingsToText, type ReadinessFinding, UNREADY_ATTRIBUTE } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 
 const unit = (id: string, rest = '') => `primitive ${id} systemd:${id} op monitor interval=1s ${rest}`;

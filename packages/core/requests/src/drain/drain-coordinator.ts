@@ -1,11 +1,10 @@
 import { refusal } from '@holdfast/cluster-state';
-import { consentError } from '@holdfast/model';
-import type { DrainSources, Respond } from '@holdfast/node';
-import { authorshipOf, type NodeContext, readOnly } from '@holdfast/node';
+import { authorshipOf, type DrainSources, type NodeContext, type Respond, readOnly } from '@holdfast/node';
 import { dueEvent, nextDrain } from '@holdfast/operator-state';
 import { NEVER } from '@holdfast/ports';
 import type { ApiRequest, DrainAnswer, DrainRequest, StatusReport } from '@holdfast/protocol';
 import type { Drain, DrainEvent } from '@holdfast/protocol/log';
+import { consentError } from '@holdfast/replication';
 import {
   type DrainView,
   drainView,

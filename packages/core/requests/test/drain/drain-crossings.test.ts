@@ -1,6 +1,6 @@
 import { CrmCluster, FENCING, forecastLoss, NODES, service } from '@holdfast/in-memory-cluster';
-import { FAILING_CHECKS_PREFIX, privateAttribute } from '@holdfast/model';
-import type { DrainAnswer, DrainRequest } from '@holdfast/protocol';
+import { privateAttribute } from '@holdfast/model';
+import { type DrainAnswer, type DrainRequest, FAILING_CHECKS_PREFIX } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 
 function clusterOf(text: string): CrmCluster {

@@ -1,5 +1,4 @@
 import { assessResource, degradedInstances, isService } from '@holdfast/health';
-import type { PlannedCost } from '@holdfast/model';
 import {
   isStoppedOnPurpose,
   type LostService,
@@ -10,6 +9,7 @@ import {
   warningsOf,
 } from '@holdfast/protocol';
 import type { Drain } from '@holdfast/protocol/log';
+import type { PlannedCost } from '@holdfast/replication';
 
 /** What the leader knows about the cluster when it decides whether a drain may go on. */
 export interface DrainView {

@@ -1,15 +1,14 @@
 import { isReachable } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
+import { replicationRecordName, resourceValues } from '@holdfast/model';
+import type { ResourceReport, StatusReport } from '@holdfast/protocol';
 import {
   catchUpProblem,
   isUnreadableRecord,
   type PlannedCost,
   plannedCosts,
   replicationRecordFromText,
-  replicationRecordName,
-  resourceValues,
-} from '@holdfast/model';
-import type { ResourceReport, StatusReport } from '@holdfast/protocol';
+} from '@holdfast/replication';
 import { instanceReportsOf } from '../database-health.ts';
 import type { LeaderView } from '../leader-view.ts';
 import { afterLeave } from '../quorum-scenario.ts';

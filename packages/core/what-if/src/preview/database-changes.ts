@@ -1,4 +1,5 @@
-import { type ClusterInformation, type PlannedChange, reportedDatabases } from '@holdfast/model';
+import type { ClusterInformation } from '@holdfast/model';
+import { type PlannedChange, reportedDatabases } from '@holdfast/replication';
 import { executionDate } from '../effective-time.ts';
 import { settle } from './settle.ts';
 

@@ -1,6 +1,6 @@
 import type { StatusReport } from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
-import { drbdResources, drbdStateAttribute, drbdStateFromText, drbdSuccessors } from '@holdfast/model';
+import { drbdResources, drbdStateAttribute, drbdStateFromText, drbdSuccessors } from '@holdfast/replication';
 import { canHostResources } from '../database/standby-risks.ts';
 import type { Preview } from './change-preview.ts';
 

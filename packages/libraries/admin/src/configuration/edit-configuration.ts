@@ -4,7 +4,6 @@ import {
   affectsPlacement,
   type Configuration,
   type ConfigurationChange,
-  type CostKind,
   changeToJson,
   DELETION_PROTECTION,
   deletionsBy,
@@ -14,7 +13,6 @@ import {
   type Finding,
   findingsError,
   HoldfastError,
-  inspectableDatabases,
   isDeletionProtected,
   MAINTENANCE_UNTIL,
   maintenanceTimers,
@@ -24,6 +22,7 @@ import {
   withoutTimers,
   withRecordsRenamed,
 } from '@holdfast/model';
+import { type CostKind, inspectableDatabases } from '@holdfast/replication';
 import type { TransitionPreview } from '@holdfast/what-if';
 import { acceptance, costsOfPreview, requireConsent } from '../database/change-costs.ts';
 import type { DisplayReader } from '../reading/display-reader.ts';

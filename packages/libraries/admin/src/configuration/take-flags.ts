@@ -1,4 +1,4 @@
-import { type OptionRule, scanArguments } from '@holdfast/model';
+import { type OptionRule, scanArguments } from '@holdfast/text';
 
 /** Flags that may appear anywhere in a statement's arguments. */
 const KNOWN: readonly OptionRule[] = [

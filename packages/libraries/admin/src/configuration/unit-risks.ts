@@ -1,11 +1,6 @@
 import type { ControlClient, MachinesReport } from '@holdfast/client';
-import {
-  type Configuration,
-  describeUnitRisk,
-  HoldfastError,
-  namedAgents,
-  UNIT_RISK_KINDS,
-} from '@holdfast/model';
+import { type Configuration, HoldfastError, namedAgents } from '@holdfast/model';
+import { describeUnitRisk, UNIT_RISK_KINDS } from '@holdfast/protocol';
 
 const UNIT_AGENT = /^(?:systemd|service):/;
 

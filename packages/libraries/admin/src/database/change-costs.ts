@@ -1,14 +1,14 @@
 import type { ControlClient } from '@holdfast/client';
+import { HoldfastError } from '@holdfast/model';
 import {
   type AskAgent,
   type CostKind,
   consentError,
   currentCosts,
   describeCost,
-  HoldfastError,
   type PlannedChange,
   type PlannedCost,
-} from '@holdfast/model';
+} from '@holdfast/replication';
 import type { Preview } from '../configuration/change-preview.ts';
 import type { DatabaseState } from './database-state.ts';
 

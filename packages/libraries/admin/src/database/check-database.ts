@@ -4,7 +4,6 @@ import {
   type CopyReport,
   chooseCopy,
   compareData,
-  formatTable,
   isOtherDatabase,
   lastingObstacles,
   obstacleText,
@@ -14,7 +13,8 @@ import {
   replicaReportFromText,
   replicaWarnings,
   sharesHistory,
-} from '@holdfast/model';
+} from '@holdfast/replication';
+import { formatTable } from '@holdfast/text';
 import { positionText } from './format-database-status.ts';
 
 /** What `holdfast db check` has found out about one node. */

@@ -5,7 +5,8 @@ import {
   readStatements,
   setResourceValue,
 } from '@holdfast/formats';
-import { DELETION_PROTECTION, HoldfastError, type HostSurvey, resourceValues } from '@holdfast/model';
+import { DELETION_PROTECTION, HoldfastError, resourceValues } from '@holdfast/model';
+import type { HostSurvey } from '@holdfast/replication';
 import { type CommitOptions, editConfiguration } from '../configuration/edit-configuration.ts';
 import { refuseAddressConflict, restrictToNodes } from '../example/place-in-cluster.ts';
 import { nodesOf } from '../status/resource-state.ts';

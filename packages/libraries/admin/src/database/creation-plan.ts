@@ -1,4 +1,4 @@
-import { formatSharedSettings, type HostSurvey } from '@holdfast/model';
+import { formatSharedSettings, type HostSurvey } from '@holdfast/replication';
 
 /** How the nodes become one database. */
 export interface CreationPlan {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient } from '@holdfast/client';
-import { type CostKind, HoldfastError, type PlannedChange, type PlannedCost } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import type { CostKind, PlannedChange, PlannedCost } from '@holdfast/replication';
 import { isTransient } from '../configuration/timed-edit.ts';
 import { costsOfStep, requireConsent } from './change-costs.ts';
 import { DatabaseState, readCluster } from './database-state.ts';

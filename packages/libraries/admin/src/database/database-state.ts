@@ -1,14 +1,8 @@
 import type { ControlClient, FailureReport, StatusReport } from '@holdfast/client';
 import { degradedInstances, isUnheard } from '@holdfast/health';
-import {
-  type ClusterInformation,
-  type CopyReport,
-  catchUpProblem,
-  type ReplicationRecord,
-  resourceIdOf,
-  resourceValues,
-} from '@holdfast/model';
+import { type ClusterInformation, resourceIdOf, resourceValues } from '@holdfast/model';
 import { noLeaderError } from '@holdfast/protocol';
+import { type CopyReport, catchUpProblem, type ReplicationRecord } from '@holdfast/replication';
 import { previewChange } from '../configuration/change-preview.ts';
 import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
 import { readDatabases, valueIn } from './read-databases.ts';

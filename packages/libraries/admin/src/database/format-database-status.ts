@@ -1,7 +1,6 @@
+import { formatAge } from '@holdfast/model';
 import {
   type CopyReport,
-  formatAge,
-  formatTable,
   isStaleReport,
   obstacleText,
   oneDiskCommand,
@@ -10,7 +9,8 @@ import {
   rehearse,
   replicaProblem,
   replicaWarnings,
-} from '@holdfast/model';
+} from '@holdfast/replication';
+import { formatTable } from '@holdfast/text';
 import type { Paint } from '../status/terminal-colours.ts';
 import type { DatabaseView } from './read-databases.ts';
 

@@ -1,20 +1,22 @@
 import type { LossForecast, StatusReport } from '@holdfast/client';
 import {
   type AttributeBlock,
-  blocksCommits,
   type ClusterInformation,
-  type CopyReport,
   primitivesOf,
   privateAttribute,
+  replicationRecordName,
+  resourceValues,
+} from '@holdfast/model';
+import {
+  blocksCommits,
+  type CopyReport,
   type ReplicaSetState,
   type ReplicationRecord,
   replicaReportFromText,
   replicaSetState,
   replicationRecordFromText,
-  replicationRecordName,
-  resourceValues,
   safeToLose,
-} from '@holdfast/model';
+} from '@holdfast/replication';
 import { reportsOf } from '../status/resource-state.ts';
 
 /** A replicated database as its agents describe it. */

@@ -1,5 +1,6 @@
 import { assess } from '@holdfast/health';
-import { privateAttribute, REINIT_RESPONSE, reinitRequestName } from '@holdfast/model';
+import { privateAttribute } from '@holdfast/model';
+import { REINIT_RESPONSE, reinitRequestName } from '@holdfast/replication';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 

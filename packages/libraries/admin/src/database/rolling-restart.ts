@@ -1,4 +1,4 @@
-import { describeCost } from '@holdfast/model';
+import { describeCost } from '@holdfast/replication';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 import { restartPrimary, restartReplica } from './restart-instance.ts';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { ControlClient } from '@holdfast/client';
-import type { ApplicationLogin } from '@holdfast/model';
+import type { ApplicationLogin } from '@holdfast/replication';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 

@@ -1,13 +1,12 @@
 import { findInBlocks } from '@holdfast/formats';
+import { type ClusterInformation, isTrue } from '@holdfast/model';
 import {
   blocksCommits,
-  type ClusterInformation,
   type CopyReport,
   choiceWithoutPrimary,
   describeCost,
-  isTrue,
   replicaSetState,
-} from '@holdfast/model';
+} from '@holdfast/replication';
 import { isOnline, parametersOf, readDatabases } from './read-databases.ts';
 
 /** Returns a warning for each database that a change leaves without a promotable replica (rule 23). */

@@ -1,15 +1,17 @@
 import {
-  CHECKPOINT_REQUEST,
   type ClusterInformation,
-  checkpointRequestName,
-  dataLeftBehind,
   HoldfastError,
-  obstacleText,
   parseDurationMs,
   privateAttribute,
   ResolvedResources,
-  rehearse,
 } from '@holdfast/model';
+import {
+  CHECKPOINT_REQUEST,
+  checkpointRequestName,
+  dataLeftBehind,
+  obstacleText,
+  rehearse,
+} from '@holdfast/replication';
 import type { Check, DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 

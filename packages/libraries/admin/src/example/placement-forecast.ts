@@ -1,10 +1,5 @@
-import {
-  type ClusterInformation,
-  type Configuration,
-  formatTable,
-  type Primitive,
-  primitivesOf,
-} from '@holdfast/model';
+import { type ClusterInformation, type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
+import { formatTable } from '@holdfast/text';
 import {
   containersOf,
   type InjectedEvents,

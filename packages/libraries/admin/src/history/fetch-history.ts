@@ -1,16 +1,10 @@
-import {
-  type ControlClient,
-  type HistoryEvent,
-  INCIDENT_EVENTS,
-  isAbout,
-  type Story,
-  type Subject,
-  storiesOf,
-} from '@holdfast/client';
+import type { ControlClient, HistoryEvent } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { clusterTimeMs } from '../configuration/timed-edit.ts';
 import { type FetchedIncidents, incidentsWithin, statusOrNone } from './fetch-incidents.ts';
 import { type PeriodFlags, readPeriod } from './read-time.ts';
+import { INCIDENT_EVENTS } from './stories/incident-history.ts';
+import { isAbout, type Story, type Subject, storiesOf } from './stories/stories.ts';
 
 export interface HistoryFlags extends PeriodFlags {
   readonly resource?: readonly string[] | undefined;

@@ -1,20 +1,10 @@
-import {
-  type ControlClient,
-  type Downtime,
-  downtimeOf,
-  type HistoryEvent,
-  type HistoryReport,
-  INCIDENT_EVENTS,
-  type Incident,
-  type IncidentTimeline,
-  incidentsIn,
-  outageTestOf,
-  type StatusReport,
-  timelineOf,
-} from '@holdfast/client';
+import type { ControlClient, HistoryEvent, HistoryReport, Incident, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { clusterTimeMs } from '../configuration/timed-edit.ts';
 import { type Period, type PeriodFlags, readPeriod } from './read-time.ts';
+import { type Downtime, downtimeOf, INCIDENT_EVENTS, incidentsIn } from './stories/incident-history.ts';
+import { outageTestOf } from './stories/incident-outages.ts';
+import { type IncidentTimeline, timelineOf } from './stories/incident-timeline.ts';
 
 /** An incident and its state. `unrecorded`: the cluster no longer lists it, but the history lacks its end. */
 export interface PastIncident extends Incident {

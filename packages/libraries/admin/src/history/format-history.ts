@@ -1,7 +1,9 @@
-import { eventText, type HistoryEvent, type Story } from '@holdfast/client';
+import type { HistoryEvent } from '@holdfast/client';
 import type { FetchedHistory } from './fetch-history.ts';
 import { coverageLines, incidentLine, RANGE_IS_CUT } from './format-incidents.ts';
 import { timeText } from './read-time.ts';
+import { eventText } from './stories/event-text.ts';
+import type { Story } from './stories/stories.ts';
 
 const TIME_WIDTH = 16;
 /** Maximum number of incidents below the entries. */

@@ -1,8 +1,9 @@
-import { type AgentOutput, type Downtime, durationText, type TimelineLine } from '@holdfast/client';
 import { runbookOf } from '@holdfast/health';
-import { formatTable } from '@holdfast/model';
+import { durationText, formatTable } from '@holdfast/text';
 import type { Coverage, FetchedIncidents, PastIncident, PostMortem } from './fetch-incidents.ts';
 import { timeText } from './read-time.ts';
+import type { Downtime } from './stories/incident-history.ts';
+import type { AgentOutput, TimelineLine } from './stories/incident-timeline.ts';
 
 /** Names the nodes whose events may be missing. @param whenCut what to say if the response reached its limit */
 export function coverageLines({ unheard, copied = [], isCut }: Coverage, whenCut: string): string[] {

@@ -1,4 +1,4 @@
-import { type ControlClient, eventText, storiesOf } from '@holdfast/client';
+import type { ControlClient } from '@holdfast/client';
 import {
   HoldfastError,
   harmlessData,
@@ -16,6 +16,8 @@ import { paint } from '../status/terminal-colours.ts';
 import { earlierSecrets } from './earlier-secrets.ts';
 import { storyLines } from './format-history.ts';
 import { timeText } from './read-time.ts';
+import { eventText } from './stories/event-text.ts';
+import { storiesOf } from './stories/stories.ts';
 
 const LOGS_TIMEOUT_MS = 60_000;
 

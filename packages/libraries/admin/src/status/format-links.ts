@@ -1,5 +1,5 @@
 import type { LinkQuality } from '@holdfast/client';
-import { formatTable } from '@holdfast/model';
+import { formatTable } from '@holdfast/text';
 import { linkRows } from './link-rows.ts';
 import type { Paint } from './terminal-colours.ts';
 

@@ -1,12 +1,6 @@
-import {
-  type ClusterInformation,
-  formatAge,
-  formatTable,
-  type PoolState,
-  poolStateFromText,
-  poolStateName,
-  privateAttribute,
-} from '@holdfast/model';
+import { type ClusterInformation, formatAge, privateAttribute } from '@holdfast/model';
+import { type PoolState, poolStateFromText, poolStateName } from '@holdfast/pool';
+import { formatTable } from '@holdfast/text';
 import type { Paint } from './terminal-colours.ts';
 
 /** A server pool as reported by the load balancer on one node. */

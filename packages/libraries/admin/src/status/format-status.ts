@@ -1,6 +1,7 @@
 import type { FailureReport, FenceReport, NodeReport, StatusReport, TicketReport } from '@holdfast/client';
 import { countServices, disabledFenceDevices, retryAfter, ticketStateText } from '@holdfast/health';
-import { escapeControlCharactersDeep, formatAge, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
+import { formatAge, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/text';
 import { foldNodes } from './fold-nodes.ts';
 import { formatLinks } from './format-links.ts';
 import { formatResources } from './format-resources.ts';

@@ -1,5 +1,5 @@
 import { problemsOf, type StatusReport } from '@holdfast/client';
-import { escapeControlCharactersDeep } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/text';
 import { formatBrief, formatHeadline } from './format-brief.ts';
 import { formatByNode } from './format-by-node.ts';
 import { formatStatus } from './format-status.ts';

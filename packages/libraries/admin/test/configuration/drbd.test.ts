@@ -1,7 +1,8 @@
 import { headlineOf } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
-import { type ClusterInformation, drbdStateAttribute } from '@holdfast/model';
+import type { ClusterInformation } from '@holdfast/model';
 import { statusWarning, warningFields } from '@holdfast/protocol';
+import { drbdStateAttribute } from '@holdfast/replication';
 import { expect, test } from 'vitest';
 import { drbdStandbyRisks } from '../../src/configuration/drbd-standby-risks.ts';
 import { checkExit, oneLineStatus } from '../../src/status/one-line-status.ts';

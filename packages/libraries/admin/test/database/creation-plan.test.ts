@@ -1,4 +1,4 @@
-import type { HostSurvey } from '@holdfast/model';
+import type { HostSurvey } from '@holdfast/replication';
 import { expect, test } from 'vitest';
 import { planCreation } from '../../src/database/creation-plan.ts';
 

@@ -1,4 +1,4 @@
-import type { PoolServerState } from '@holdfast/model';
+import type { PoolServerState } from '@holdfast/pool';
 import { expect, test } from 'vitest';
 import { formatPool, type PoolView } from '../../src/status/format-pool.ts';
 import { paint } from '../../src/status/terminal-colours.ts';

@@ -1,4 +1,4 @@
-import { isShortage } from '@holdfast/model';
+import { isShortage } from '@holdfast/protocol';
 
 const RETRY_MS = 100;
 

@@ -1,5 +1,5 @@
 import { type ExecFileOptions, execFile } from 'node:child_process';
-import { isShortage } from '@holdfast/model';
+import { isShortage } from '@holdfast/protocol';
 import { currentAction } from '../current-action.ts';
 import { retrySpawn } from './retry-spawn.ts';
 

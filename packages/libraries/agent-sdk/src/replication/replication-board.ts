@@ -1,5 +1,6 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { replicationRecordName, resourceIdOf } from '@holdfast/model';
 import {
   advancedRecord,
   CHECKPOINT_REQUEST,
@@ -13,11 +14,9 @@ import {
   replicaReportFromText,
   replicaReportToText,
   replicationRecordFromText,
-  replicationRecordName,
   replicationRecordToText,
-  resourceIdOf,
   sharesHistory,
-} from '@holdfast/model';
+} from '@holdfast/replication';
 import type { AgentContext } from '../agent-context.ts';
 import { CLUSTER_EXIT, clusterCommandError, runClusterCommand } from '../cluster-command.ts';
 import { AgentError } from '../exit-code.ts';

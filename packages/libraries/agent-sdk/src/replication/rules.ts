@@ -26,4 +26,4 @@ export {
   type SynchronousMode,
   sharesHistory,
   wantedAcknowledgement,
-} from '@holdfast/model';
+} from '@holdfast/replication';

@@ -1,5 +1,4 @@
 import { randomInt } from 'node:crypto';
-import { durationText } from '@holdfast/client';
 import {
   activeKeys,
   type IncidentDelays,
@@ -20,6 +19,7 @@ import {
   warningKey,
   warningsOf,
 } from '@holdfast/protocol';
+import { durationText } from '@holdfast/text';
 import { logEvent, logOutages } from './incident-events.ts';
 import { type IncidentDelivery, IncidentNotifier, progressOfPast } from './incident-notifier.ts';
 import { INCIDENTS_TOPIC, LedgerReplicator } from './ledger-replicator.ts';

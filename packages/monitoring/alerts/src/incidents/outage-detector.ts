@@ -1,4 +1,3 @@
-import { durationText } from '@holdfast/client';
 import { assessResource, isService, listed } from '@holdfast/health';
 import {
   type Incident,
@@ -7,6 +6,7 @@ import {
   type StatusReport,
   type TypedEvent,
 } from '@holdfast/protocol';
+import { durationText } from '@holdfast/text';
 
 /** Interval at which a node renews its record. It bounds the error of the start of an outage. */
 export const RECORD_INTERVAL_MS = 60_000;

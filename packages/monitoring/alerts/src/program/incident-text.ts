@@ -1,6 +1,6 @@
-import { durationText } from '@holdfast/client';
 import { listed, runbookOf } from '@holdfast/health';
 import type { Incident } from '@holdfast/protocol';
+import { durationText } from '@holdfast/text';
 import type { AlertMessage } from './message.ts';
 
 /** Bounds for a reader. `holdfast history incident` and the webhook's `incident` have everything. */

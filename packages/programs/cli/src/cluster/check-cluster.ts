@@ -1,15 +1,14 @@
 import { describeUnitRisks } from '@holdfast/admin';
 import type { MachineReport, NodeReport, StatusReport } from '@holdfast/client';
 import {
-  clockSkews,
   FAILOVER_ALTERNATIVES,
   FENCE_SBD,
   ipv4Network,
   isFenceAgent,
-  MAX_CLOCK_SKEW_MS,
   mayMissPoisonPill,
   namedExclusive,
 } from '@holdfast/model';
+import { clockSkews, MAX_CLOCK_SKEW_MS } from '@holdfast/protocol';
 import { checkAgentFiles } from './check-agent-files.ts';
 import { checkLossyLinks } from './check-lossy-links.ts';
 import { checkReadiness } from './check-readiness.ts';

@@ -6,8 +6,8 @@ import {
   formatDuration,
   optionValue,
   parseDurationMs,
-  SILENCE_TOLERANCE_MS,
 } from '@holdfast/model';
+import { SILENCE_TOLERANCE_MS } from '@holdfast/protocol';
 import type { CheckInput, Finding } from './finding.ts';
 import type { FencingTestResult } from './try-fencing.ts';
 

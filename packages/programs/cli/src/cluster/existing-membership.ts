@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient, DaemonReport } from '@holdfast/client';
-import { formatTiming, HoldfastError, isSameTiming } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { formatTiming, isSameTiming } from '@holdfast/protocol';
 import type { LocalNodeSettings } from './daemon-settings-file.ts';
 import { hasAddresses } from './prepare-machine.ts';
 

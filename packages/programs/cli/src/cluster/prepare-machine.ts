@@ -2,7 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ControlClient, type DaemonReport, DEFAULT_SOCKET, type MemberTiming } from '@holdfast/client';
-import { DEFAULT_TIMING, formatTiming, HoldfastError, isSameTiming } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { DEFAULT_TIMING, formatTiming, isSameTiming } from '@holdfast/protocol';
 import {
   isConfigured,
   LOCAL_CONFIGURATION,

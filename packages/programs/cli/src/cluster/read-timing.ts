@@ -1,6 +1,6 @@
 import { readDuration } from '@holdfast/admin';
 import type { MemberTiming } from '@holdfast/client';
-import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS, timingFor } from '@holdfast/model';
+import { DETECTION_TIMEOUT_MS, SILENCE_TOLERANCE_MS, timingFor } from '@holdfast/protocol';
 
 /** Returns the timing for a value of `--detection-timeout`. @throws HoldfastError USAGE */
 export function readTiming(value: string): MemberTiming {

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient, DaemonReport, StatusReport } from '@holdfast/client';
 import { type PcsDaemons, usageError } from '@holdfast/crmsh-pcs';
-import { HoldfastError, outlastElection } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { outlastElection } from '@holdfast/protocol';
 import { configuredName } from './daemon-settings-file.ts';
 import { startInstalledDaemon } from './prepare-machine.ts';
 import { waitForShutdown } from './wait-for-shutdown.ts';

@@ -1,4 +1,5 @@
-import { COST_KINDS, type CostKind, HoldfastError } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { COST_KINDS, type CostKind } from '@holdfast/replication';
 import { Flags } from '@oclif/core';
 
 /** Defines the flag with which an operator consents to what planned work costs a database. */

@@ -1,4 +1,4 @@
-import { editDistance } from '@holdfast/model';
+import { editDistance } from '@holdfast/text';
 
 /** Returns the closest known word, if its edit distance is at most 2 or at most a third of the word's length. */
 export function closest(typed: string, known: readonly string[]): string | undefined {

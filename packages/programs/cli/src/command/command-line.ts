@@ -1,4 +1,5 @@
-import { HIDDEN_IN_AUDIT, quoteForShell, redactArguments, redactForAudit } from '@holdfast/model';
+import { HIDDEN_IN_AUDIT, redactArguments, redactForAudit } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/text';
 
 /** Longer arguments are masked because they may be join tokens. */
 const MAX_ARGUMENT_CHARS = 80;

@@ -1,5 +1,6 @@
 import { DatabaseProcedure, readCluster, readDatabases, reportsOf, requireKnownNode } from '@holdfast/admin';
-import { type CostKind, HoldfastError } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import type { CostKind } from '@holdfast/replication';
 import { Args, Flags } from '@oclif/core';
 import { durationFlagOr } from './duration-flag.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';

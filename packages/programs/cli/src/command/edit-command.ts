@@ -6,7 +6,8 @@ import {
   reportsOf,
 } from '@holdfast/admin';
 import type { ConfigurationDraft } from '@holdfast/formats';
-import { type CostKind, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
+import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
+import type { CostKind } from '@holdfast/replication';
 import type { PreviewStep } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
 import { acceptFlag } from './accept-flag.ts';

@@ -1,4 +1,5 @@
-import { escapeControlCharacters, type HoldfastError } from '@holdfast/model';
+import type { HoldfastError } from '@holdfast/model';
+import { escapeControlCharacters } from '@holdfast/text';
 import { maskError } from './source-secrets.ts';
 
 /**

@@ -8,7 +8,8 @@ import {
   waitForOutcome,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { EXIT, escapeControlCharacters, HoldfastError } from '@holdfast/model';
+import { EXIT, HoldfastError } from '@holdfast/model';
+import { escapeControlCharacters } from '@holdfast/text';
 import { Command, Flags, type Interfaces, ux } from '@oclif/core';
 import { remoteNode } from '../remote/remote-node.ts';
 import { cibFileOf } from './cib-selection.ts';

@@ -9,7 +9,8 @@ import {
 } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
 import { listed } from '@holdfast/health';
-import type { ClusterInformation, CostKind, RevisionedConfiguration } from '@holdfast/model';
+import type { ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
+import type { CostKind } from '@holdfast/replication';
 import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
 import { consentFor } from './confirmation.ts';

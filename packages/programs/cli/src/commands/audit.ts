@@ -1,4 +1,5 @@
-import { type AuditRecord, withAuditWording } from '@holdfast/client';
+import { withAuditWording } from '@holdfast/admin';
+import type { AuditRecord } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 

@@ -19,7 +19,8 @@ import {
   TerminalPrompter,
 } from '@holdfast/admin';
 import { readConfiguration, readStatements } from '@holdfast/formats';
-import { formatTable, GUARANTEE, HIDDEN_VALUE, HoldfastError, resolveNodeName } from '@holdfast/model';
+import { GUARANTEE, HIDDEN_VALUE, HoldfastError, resolveNodeName } from '@holdfast/model';
+import { formatTable } from '@holdfast/text';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../command/confirmation.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';

@@ -30,8 +30,9 @@ import {
   useLocalAgents,
 } from '@holdfast/crmsh-pcs';
 import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
-import { COST_KINDS, HoldfastError, shortHostName } from '@holdfast/model';
+import { HoldfastError, shortHostName } from '@holdfast/model';
 import { nodeNumber } from '@holdfast/pacemaker-tools';
+import { COST_KINDS } from '@holdfast/replication';
 import type { PreviewStep } from '@holdfast/what-if';
 import { startNodes, stopNodes } from '../cluster/start-and-stop.ts';
 import { typedCommand } from '../command/command-line.ts';

@@ -1,6 +1,6 @@
 import { liveScores, readCondition, showStatus, waitForStatus } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
-import { escapeControlCharacters } from '@holdfast/model';
+import { escapeControlCharacters } from '@holdfast/text';
 import { Flags } from '@oclif/core';
 import { durationFlagOr } from '../command/duration-flag.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';

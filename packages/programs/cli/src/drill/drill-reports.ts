@@ -1,4 +1,5 @@
-import { type ControlClient, type DrillReport, durationText } from '@holdfast/client';
+import type { ControlClient, DrillReport } from '@holdfast/client';
+import { durationText } from '@holdfast/text';
 
 /** Fetches the reports of finished drills from all reachable nodes, oldest first. */
 export async function fetchReports(client: ControlClient): Promise<DrillReport[]> {

@@ -1,4 +1,5 @@
-import { editDistance, HoldfastError } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { editDistance } from '@holdfast/text';
 import type { Hook } from '@oclif/core';
 import { closest } from '../command/closest-word.ts';
 import { explainError } from '../command/explain-error.ts';

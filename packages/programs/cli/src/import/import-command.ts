@@ -8,7 +8,8 @@ import {
   type ImportResult,
   type NodeAttribute,
 } from '@holdfast/importers';
-import { HoldfastError, quoteForShell, withoutSecrets } from '@holdfast/model';
+import { HoldfastError, withoutSecrets } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/text';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 

@@ -1,4 +1,5 @@
-import { HoldfastError, type OptionRule, scanArguments } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { type OptionRule, scanArguments } from '@holdfast/text';
 import type { RemoteNode } from './remote-node.ts';
 
 /** Commands that pass their arguments on to another program, which may have a `--host` of its own. */

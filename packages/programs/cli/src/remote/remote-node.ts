@@ -1,4 +1,5 @@
-import { HoldfastError, quoteForShell } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/text';
 
 /** Carries the RemoteNode as JSON, so that the fast paths and the commands of the dashboard see it too. */
 const VARIABLE = 'HOLDFAST_REMOTE_NODE';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { escapeControlCharacters } from '@holdfast/model';
+import { escapeControlCharacters } from '@holdfast/text';
 import type { Destination } from '../command/cib-selection.ts';
 import { runPacemakerCommand } from './run-pacemaker-command.ts';
 

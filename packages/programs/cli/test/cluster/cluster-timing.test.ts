@@ -1,5 +1,6 @@
 import { type ControlClient, type DaemonReport, DEFAULT_SOCKET, type MemberTiming } from '@holdfast/client';
-import { DEFAULT_TIMING, HoldfastError, timingFor } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { DEFAULT_TIMING, timingFor } from '@holdfast/protocol';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { prepareMachine } from '../../src/cluster/prepare-machine.ts';
 import { readTiming } from '../../src/cluster/read-timing.ts';

@@ -1,5 +1,5 @@
 import { ConfigurationDraft, parseCib, setResourceValue } from '@holdfast/formats';
-import { replicaReportToText, replicationRecordToText } from '@holdfast/model';
+import { replicaReportToText, replicationRecordToText } from '@holdfast/replication';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { withForecast } from '../../../../libraries/admin/src/database/read-databases.ts';
 import { DbStatus } from '../../src/commands/db/status.ts';

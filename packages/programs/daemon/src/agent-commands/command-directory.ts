@@ -13,8 +13,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { quoteForShell } from '@holdfast/model';
 import { PROGRAMS, STANDALONE } from '@holdfast/pacemaker-tools';
+import { quoteForShell } from '@holdfast/text';
 import { builtProgram } from '../lifecycle/built-program.ts';
 
 /** Name of the FIFO to which callers write their PID. */

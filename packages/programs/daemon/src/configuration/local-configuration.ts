@@ -2,21 +2,16 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
 import { decodeText } from '@holdfast/formats';
+import { codec, HoldfastError, hasPort, hostOfAddress, isMemberName, portOfAddress } from '@holdfast/model';
+import type { LogLevel } from '@holdfast/ports';
 import {
-  codec,
   DEFAULT_TIMING,
   DETECTION_TIMEOUT_MS,
   HEARTBEAT_INTERVAL_MS,
-  HoldfastError,
-  hasPort,
-  hostOfAddress,
-  isMemberName,
-  portOfAddress,
+  type MemberTiming,
   SILENCE_TOLERANCE_MS,
   timingFor,
-} from '@holdfast/model';
-import type { LogLevel } from '@holdfast/ports';
-import type { MemberTiming } from '@holdfast/protocol';
+} from '@holdfast/protocol';
 import type { ListenAddress } from '@holdfast/transport/http';
 
 /** The default port of a cluster link. */

@@ -1,6 +1,7 @@
 import { DLM_BATCH } from '@holdfast/dlm';
-import { COST_KINDS, HoldfastError, LIMITS, type TicketChange } from '@holdfast/model';
+import { HoldfastError, LIMITS, type TicketChange } from '@holdfast/model';
 import { type ApiRequest, CONTROL_PATHS, DRAIN_STEPS, MAX_DRAIN_TIMEOUT_MS } from '@holdfast/protocol';
+import { COST_KINDS } from '@holdfast/replication';
 import type { RequestFields } from './request-fields.ts';
 
 type Reader = (fields: RequestFields) => ApiRequest;

@@ -3,17 +3,11 @@ import { simulateInWorker } from '@holdfast/drills';
 import { ConfigurationDraft, setNodeAttribute } from '@holdfast/formats';
 import {
   affectsPlacement,
-  COST_KINDS,
   type Configuration,
-  type CostKind,
   changeFromJson,
   changeToJson,
-  consentError,
-  currentCosts,
   diffConfigurations,
-  inspectableDatabases,
   isTrue,
-  type PlannedCost,
 } from '@holdfast/model';
 import {
   type ApiRequest,
@@ -23,6 +17,14 @@ import {
   errorResponse,
   type PreviewAnswer,
 } from '@holdfast/protocol';
+import {
+  COST_KINDS,
+  type CostKind,
+  consentError,
+  currentCosts,
+  inspectableDatabases,
+  type PlannedCost,
+} from '@holdfast/replication';
 
 /** A node that hangs must leave the client time for its answer. Milliseconds. */
 const ANSWER_MS = 3000;

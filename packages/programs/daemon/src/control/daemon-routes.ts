@@ -1,5 +1,5 @@
 import { type History, JsonText } from '@holdfast/history';
-import { COST_KINDS, HoldfastError, StreamableConfiguration } from '@holdfast/model';
+import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import { currentState, lastChangeIn } from '@holdfast/pacemaker-tools';
 import {
   type AgentsReport,
@@ -11,6 +11,7 @@ import {
   errorResponse,
   type StatusReport,
 } from '@holdfast/protocol';
+import { COST_KINDS } from '@holdfast/replication';
 import type { AccessControl } from '../access/access-control.ts';
 import { withAgentCheck } from '../agents/check-change.ts';
 import { readSetupRequest } from '../agents/database-setup.ts';

@@ -1,6 +1,6 @@
 import { type DrillCoordinator, parseDrillSpec } from '@holdfast/drills';
-import { COST_KINDS } from '@holdfast/model';
 import { type Author, CONTROL_PATHS } from '@holdfast/protocol';
+import { COST_KINDS } from '@holdfast/replication';
 import type { ControlHandler } from './control-server.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { RequestFields } from './request-fields.ts';

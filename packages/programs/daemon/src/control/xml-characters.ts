@@ -1,11 +1,6 @@
-import {
-  escapeControlCharacters,
-  escapeUnwritableInXml,
-  HoldfastError,
-  isXmlName,
-  unwritableInXml,
-} from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
 import type { ApiRequest } from '@holdfast/protocol';
+import { escapeControlCharacters, escapeUnwritableInXml, isXmlName, unwritableInXml } from '@holdfast/text';
 
 /**
  * Rejects strings with characters that XML cannot represent. A single one would make every XML export of the

@@ -1,4 +1,7 @@
 import { readFile } from 'node:fs/promises';
+import { isTrue, resourceValues } from '@holdfast/model';
+import type { ProcessRunner } from '@holdfast/ports';
+import type { DaemonView } from '@holdfast/protocol';
 import {
   type DrbdState,
   drbdResources,
@@ -8,13 +11,9 @@ import {
   drbdStateToText,
   isDrbdFenced,
   isDrbdState,
-  isTrue,
   readDrbdEvents,
-  resourceValues,
   UNFENCED_PROMOTION,
-} from '@holdfast/model';
-import type { ProcessRunner } from '@holdfast/ports';
-import type { DaemonView } from '@holdfast/protocol';
+} from '@holdfast/replication';
 
 /** Interval at which /proc/drbd is read, which starts no process. */
 const POLL_MS = 1000;

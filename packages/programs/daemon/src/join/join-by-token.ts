@@ -1,5 +1,12 @@
-import { formatTiming, HoldfastError, isSameTiming } from '@holdfast/model';
-import { FEATURE_LEVEL, type JoinGrant, type JoinToken, type MemberTiming } from '@holdfast/protocol';
+import { HoldfastError } from '@holdfast/model';
+import {
+  FEATURE_LEVEL,
+  formatTiming,
+  isSameTiming,
+  type JoinGrant,
+  type JoinToken,
+  type MemberTiming,
+} from '@holdfast/protocol';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { joinCluster } from './join-cluster.ts';

@@ -1,4 +1,4 @@
-import { CATALOGUE, HoldfastError, outlastElection } from '@holdfast/model';
+import { CATALOGUE, HoldfastError } from '@holdfast/model';
 import type { Transport } from '@holdfast/ports';
 import {
   type ApiError,
@@ -6,6 +6,7 @@ import {
   type JoinGrant,
   type JoinRequest,
   type JoinToken,
+  outlastElection,
 } from '@holdfast/protocol';
 import { encodeJson } from '../peers/peer-json.ts';
 import { decodeJoinResponse } from './join-requests.ts';

@@ -1,6 +1,6 @@
 import { runningSystemctl, type SystemctlQuery, unitRisks } from '@holdfast/executor';
-import type { UnitRisk } from '@holdfast/model';
 import type { ProcessRunner } from '@holdfast/ports';
+import type { UnitRisk } from '@holdfast/protocol';
 
 /** Shorter than the time for which another node waits for the response. */
 const TIMEOUT_MS = 2000;

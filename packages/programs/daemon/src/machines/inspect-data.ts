@@ -1,6 +1,6 @@
-import { inspectableDatabases, replicaReportToText } from '@holdfast/model';
 import { localAttributes } from '@holdfast/pacemaker-tools';
 import type { DaemonView } from '@holdfast/protocol';
+import { inspectableDatabases, replicaReportToText } from '@holdfast/replication';
 import type { AgentActions } from '../lifecycle/daemon-view.ts';
 
 /** Timeout of the agent's `inspect` action, in milliseconds. */

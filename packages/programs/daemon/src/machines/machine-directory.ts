@@ -1,5 +1,10 @@
-import { codec, UNIT_RISK_KINDS } from '@holdfast/model';
-import type { MachineFacts, MachineReport, MachinesReport } from '@holdfast/protocol';
+import { codec } from '@holdfast/model';
+import {
+  type MachineFacts,
+  type MachineReport,
+  type MachinesReport,
+  UNIT_RISK_KINDS,
+} from '@holdfast/protocol';
 import { isHostAndPort } from '../configuration/local-configuration.ts';
 import { knownEntries } from '../peers/peer-json.ts';
 import type { PeerService, PeerServiceClient, PeerServices } from '../peers/peer-services.ts';

@@ -1,4 +1,4 @@
-import type { ReadinessFinding } from '@holdfast/model';
+import type { ReadinessFinding } from '@holdfast/protocol';
 
 /** The result of one check of a resource. Undefined means that it has found nothing wrong. */
 export type CheckResult = Omit<ReadinessFinding, 'resource'> | undefined;

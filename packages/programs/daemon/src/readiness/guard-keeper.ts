@@ -5,10 +5,9 @@ import {
   GUARD_LEVEL,
   type GuardedResource,
   guardedResources,
-  type UnitRisk,
 } from '@holdfast/model';
 import type { NodeInspection } from '@holdfast/node';
-import type { DaemonView } from '@holdfast/protocol';
+import type { DaemonView, UnitRisk } from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
 import type { UnitWatcher } from './unit-watcher.ts';
 

@@ -7,8 +7,9 @@ import {
   type UnitProperties,
 } from '@holdfast/executor';
 import { unsafeForRoot } from '@holdfast/executor/host';
-import { errorLineIn, isStorage, OCF, OP_STATUS, quoteForShell } from '@holdfast/model';
+import { isStorage, OCF, OP_STATUS } from '@holdfast/model';
 import { type ProcessRunner, processProblem } from '@holdfast/ports';
+import { errorLineIn, quoteForShell } from '@holdfast/text';
 import type { AgentActions } from '../lifecycle/daemon-view.ts';
 import {
   type AbsentStorage,

@@ -1,12 +1,13 @@
 import { hasKnownServer, isPackageManagerRunning, unitOf } from '@holdfast/executor';
+import type { Configuration } from '@holdfast/model';
 import {
-  type Configuration,
+  type DaemonView,
   findingsToText,
   type ReadinessFinding,
+  type StatusReport,
   UNCHECKED_ATTRIBUTE,
   UNREADY_ATTRIBUTE,
-} from '@holdfast/model';
-import type { DaemonView, StatusReport } from '@holdfast/protocol';
+} from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
 import type { PeerServiceClient, PeerServices } from '../peers/peer-services.ts';
 import { type AbsentStorage, type CheckResult, unchecked, unready, worstOf } from './check-result.ts';

@@ -14,13 +14,15 @@ import {
   wantedUnits,
   workingParts,
 } from '@holdfast/executor';
-import { type Configuration, describeUnitRisk, namedAgents, type UnitRisk } from '@holdfast/model';
+import { type Configuration, namedAgents } from '@holdfast/model';
 import {
   type DaemonView,
+  describeUnitRisk,
   type ResourceReport,
   type StatusReport,
   type StatusWarning,
   statusWarning,
+  type UnitRisk,
 } from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
 

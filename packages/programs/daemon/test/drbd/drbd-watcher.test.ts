@@ -1,5 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
-import { drbdStateAttribute, EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
+import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
+import { drbdStateAttribute } from '@holdfast/replication';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { DrbdWatcher } from '../../src/drbd/drbd-watcher.ts';
 

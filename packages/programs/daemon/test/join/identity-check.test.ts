@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DEFAULT_TIMING, timingFor } from '@holdfast/model';
-import type { IdentityStanding } from '@holdfast/protocol';
+import { DEFAULT_TIMING, type IdentityStanding, timingFor } from '@holdfast/protocol';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { HardwareRecord } from '../../src/join/hardware-record.ts';
 import {

@@ -1,4 +1,5 @@
-import { HoldfastError, quoteForShell } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/text';
 
 /** The actions on a resource. `isHard` marks the disruptive ones, which stop a service or fence a node. */
 const RESOURCE_ACTIONS = {

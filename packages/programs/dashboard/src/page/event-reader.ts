@@ -1,4 +1,4 @@
-import { EventStreamParser, type StreamEvent } from '@holdfast/model';
+import { EventStreamParser, type StreamEvent } from '@holdfast/text';
 
 /**
  * Reads server-sent events from a response body, because `EventSource` cannot send an Authorization header. Finishes

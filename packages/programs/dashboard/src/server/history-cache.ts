@@ -1,10 +1,5 @@
-import {
-  type ControlClient,
-  type HistoryEvent,
-  type HistoryReport,
-  INCIDENT_EVENTS,
-  type StatusReport,
-} from '@holdfast/client';
+import { INCIDENT_EVENTS } from '@holdfast/admin';
+import type { ControlClient, HistoryEvent, HistoryReport, StatusReport } from '@holdfast/client';
 import type { TimelineView } from '../view/cluster-view.ts';
 import { outageZoomMs, viewPeriod } from '../view/view-history.ts';
 import { SeenOutages } from './seen-outages.ts';

@@ -1,4 +1,5 @@
-import { downtimeOf, type HistoryEvent, type Outage, type StatusReport } from '@holdfast/client';
+import { downtimeOf } from '@holdfast/admin';
+import type { HistoryEvent, Outage, StatusReport } from '@holdfast/client';
 
 /** More outages than this are not kept, so that a flapping resource cannot fill the memory. */
 const MAX_OUTAGES = 5_000;

@@ -7,10 +7,10 @@ import {
   type LocationConstraint,
   metaValues,
   type OrderConstraint,
-  Pattern,
   type ResourceSet,
   resourceParts,
 } from '@holdfast/model';
+import { Pattern } from '@holdfast/text';
 import type { ConstraintLink } from '../view/resource-details.ts';
 
 /** A dependency between two resources, with its label as seen from each of them. */

@@ -7,7 +7,7 @@ import {
   paint,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { escapeControlCharactersDeep } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/text';
 import type { DatabaseDetails, DatabaseReading, Finding } from '../view/database-details.ts';
 
 /** Stands in for the colour red. No report can contain it, because control characters are escaped first. */

@@ -1,4 +1,5 @@
-import { type ControlClient, eventText, type HistoryEvent } from '@holdfast/client';
+import { eventText } from '@holdfast/admin';
+import type { ControlClient, HistoryEvent } from '@holdfast/client';
 import { printObject, privateParameterNames, showObjects } from '@holdfast/formats';
 import {
   agentsIn,

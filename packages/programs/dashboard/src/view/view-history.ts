@@ -1,4 +1,5 @@
-import { downtimeOf, type HistoryEvent, incidentsIn, type StatusReport, storiesOf } from '@holdfast/client';
+import { downtimeOf, incidentsIn, storiesOf } from '@holdfast/admin';
+import type { HistoryEvent, StatusReport } from '@holdfast/client';
 import type { PeriodView, Span, StoryView } from './cluster-view.ts';
 import { viewRunbook } from './view-problems.ts';
 

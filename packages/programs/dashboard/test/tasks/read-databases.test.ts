@@ -1,11 +1,7 @@
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { parseCib } from '@holdfast/formats';
-import {
-  type CopyReport,
-  HoldfastError,
-  replicaReportToText,
-  replicationRecordToText,
-} from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { type CopyReport, replicaReportToText, replicationRecordToText } from '@holdfast/replication';
 import { expect, it } from 'vitest';
 import { databaseDetails } from '../../src/tasks/read-databases.ts';
 import { sampleStatus } from '../sample-status.ts';

@@ -1,4 +1,5 @@
-import { errorLineIn, OCF } from '@holdfast/model';
+import { OCF } from '@holdfast/model';
+import { errorLineIn } from '@holdfast/text';
 import { parseAgentMetadata } from './parse-agent-metadata.ts';
 
 /** How a run of an agent's file has ended. */

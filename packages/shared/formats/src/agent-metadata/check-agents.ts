@@ -1,6 +1,5 @@
 import {
   type AttributeBlock,
-  addressProblem,
   type BlockById,
   type Configuration,
   type Entity,
@@ -10,13 +9,13 @@ import {
   parseAddressList,
   parseBoolean,
   parseDurationMs,
-  poolProblem,
   primitivesOf,
   RESOURCE_META,
   type Resource,
   resourceBlocks,
   type Template,
 } from '@holdfast/model';
+import { addressProblem, poolProblem } from '@holdfast/pool';
 import { findInBlocks } from '../edit/edit-attributes.ts';
 import type { AgentParameter } from './agent-metadata.ts';
 import { checkTimeouts } from './check-timeouts.ts';

@@ -1,4 +1,4 @@
-import { expandVariables } from '@holdfast/model';
+import { expandVariables } from '@holdfast/text';
 import type { AgentMetadata } from './agent-metadata.ts';
 
 /** Common names of PID file parameters: `pid`, `pidfile`, `pid_file`, `named_pidfile`, `catalina_pid`. */

@@ -1,4 +1,4 @@
-import { editDistance } from '@holdfast/model';
+import { editDistance } from '@holdfast/text';
 
 /** A candidate for a suggestion: a name and its short description. */
 export interface Named {

@@ -1,4 +1,4 @@
-import { escapeUnwritableInXml, isXmlName } from '@holdfast/model';
+import { escapeUnwritableInXml, isXmlName } from '@holdfast/text';
 import type { XmlElement } from './xml-element.ts';
 
 /** An element to serialize. Attributes are written in the given order, and undefined ones are omitted. */

@@ -1,9 +1,8 @@
-import { DRILL_CALENDAR_PREFIX, RUNNING_DRILL } from '../drills/drill-property-set.ts';
-import { withRecordsRenamed } from '../replication/renamed-databases.ts';
-import { isReplicationRecord } from '../replication/replication-record.ts';
 import type { AttributeBlock } from './attributes.ts';
 import type { Configuration, ConfiguredNode } from './configuration.ts';
 import type { Constraint, LocationConstraint } from './constraint.ts';
+import { isReplicationRecord, withRecordsRenamed } from './database-records.ts';
+import { DRILL_CALENDAR_PREFIX, RUNNING_DRILL } from './drill-property-set.ts';
 import { resourceParts } from './primitives-of.ts';
 import {
   isMark,

@@ -1,3 +1,4 @@
+import { Pattern } from '@holdfast/text';
 import type {
   ColocationConstraint,
   Constraint,
@@ -6,7 +7,6 @@ import type {
   ResourceSet,
   TicketConstraint,
 } from '../configuration/constraint.ts';
-import { Pattern } from '../pattern/pattern.ts';
 import { checkRules, expectValue } from './check-attributes.ts';
 import type { Report } from './finding.ts';
 import { ROLE_VALUES } from './known-names.ts';

@@ -1,7 +1,7 @@
 import { CLUSTER_OPTIONS } from '../configuration/cluster-options.ts';
+import { DRILL_CALENDAR_PREFIX, RUNNING_DRILL } from '../configuration/drill-property-set.ts';
 import { isMark } from '../configuration/record-marks.ts';
 import { isOwnRecord } from '../configuration/runtime-records.ts';
-import { DRILL_CALENDAR_PREFIX, RUNNING_DRILL } from '../drills/drill-property-set.ts';
 import { OPERATION_META, RESOURCE_META } from '../validate/known-names.ts';
 import { isPrivateAttribute } from './node-attribute.ts';
 import { isWebhook, replaceInValue, type SecretSearch } from './secret-parts.ts';

@@ -1,6 +1,6 @@
+import { quoteForShell } from '@holdfast/text';
 import { keepHarmlessParts, PROSE_FIELDS } from './harmless-parts.ts';
 import { objectsIn } from './objects-in.ts';
-import { quoteForShell } from './quote-for-shell.ts';
 import { isSecretName, type SecretTest } from './secret-names.ts';
 import { replaceInText, replaceInValue, type SecretSearch } from './secret-parts.ts';
 import { ENVIRONMENT_PARAMETER } from './secret-references.ts';

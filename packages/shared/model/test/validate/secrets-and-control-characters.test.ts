@@ -1,12 +1,6 @@
+import { escapeControlCharacters, escapeControlCharactersDeep, unwritableInXml } from '@holdfast/text';
 import { describe, expect, test } from 'vitest';
-import {
-  escapeControlCharacters,
-  escapeControlCharactersDeep,
-  isSecretName,
-  redactOutput,
-  secretParameterValues,
-  unwritableInXml,
-} from '../../src/index.ts';
+import { isSecretName, redactOutput, secretParameterValues } from '../../src/index.ts';
 
 describe('names of secret parameters', () => {
   // These are parameter names of the agents that Debian ships.

@@ -1,4 +1,4 @@
-import { DEFAULT_TIMING } from '@holdfast/model';
+import { DEFAULT_TIMING } from '@holdfast/protocol';
 import { MEAN_COMPUTATION_MS } from '../world/node-effects.ts';
 import { EXPONENTIAL_LIMIT } from '../world/random.ts';
 import type { World } from '../world/world.ts';

@@ -1,5 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
-import { type Configuration, DEFAULT_TIMING, SILENCE_TOLERANCE_MS, timingFor } from '@holdfast/model';
+import type { Configuration } from '@holdfast/model';
+import { DEFAULT_TIMING, SILENCE_TOLERANCE_MS, timingFor } from '@holdfast/protocol';
 import type { ClusterDesign, ClusterTiming } from '../workload/cluster-design.ts';
 import { drawRoles } from '../workload/cluster-shape.ts';
 import { DATABASE, PROMOTED_DATABASE, withDlm } from '../workload/extras.ts';

@@ -1,6 +1,6 @@
-import { type Configuration, DEFAULT_TIMING } from '@holdfast/model';
+import type { Configuration } from '@holdfast/model';
 import type { AgentRun, LogRecord } from '@holdfast/ports';
-import type { StatusReport } from '@holdfast/protocol';
+import { DEFAULT_TIMING, type StatusReport } from '@holdfast/protocol';
 import type { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import { Causes } from './causes.ts';

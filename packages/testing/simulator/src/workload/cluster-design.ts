@@ -8,8 +8,8 @@ import type {
   Resource,
   Template,
 } from '@holdfast/model';
-import { SILENCE_TOLERANCE_MS } from '@holdfast/model';
 import type { NodeOptions } from '@holdfast/node';
+import { SILENCE_TOLERANCE_MS } from '@holdfast/protocol';
 import type { SeededRandom } from '../world/random.ts';
 import { type ClusterShape, drawRoles, drawShape, type HostRole } from './cluster-shape.ts';
 

@@ -1,4 +1,4 @@
-import { SILENCE_TOLERANCE_MS } from '@holdfast/model';
+import { SILENCE_TOLERANCE_MS } from '@holdfast/protocol';
 import { SeededRandom } from '../world/random.ts';
 import type { ClusterDesign } from './cluster-design.ts';
 

@@ -1,6 +1,5 @@
-import { DEFAULT_TIMING } from '@holdfast/model';
 import type { NodeOptions } from '@holdfast/node';
-import type { Envelope } from '@holdfast/protocol';
+import { DEFAULT_TIMING, type Envelope } from '@holdfast/protocol';
 import { DlmAgent } from '../dlm/dlm-agent.ts';
 import { DATABASE } from '../workload/extras.ts';
 import { type HostEnvironment, SimulatedHost } from './host.ts';

@@ -1,6 +1,6 @@
 import { awaitedForMigration, commonFeatureLevel, isBelowFloor } from '@holdfast/cluster-state';
-import { STRICT_DEFAULT_LEVEL } from '@holdfast/model';
 import type { Hello } from '@holdfast/protocol';
+import { STRICT_DEFAULT_LEVEL } from '@holdfast/replication';
 import type { Uses } from '../../node-context.ts';
 import { WAITS } from '../../waits.ts';
 import { migrationCommands } from './migration.ts';

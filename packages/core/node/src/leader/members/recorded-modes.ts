@@ -1,7 +1,8 @@
 import type { ReplicatedState } from '@holdfast/cluster-state';
 import { ConfigurationDraft, setResourceValue } from '@holdfast/formats';
-import { changeToJson, diffConfigurations, findUnchosenModes } from '@holdfast/model';
+import { changeToJson, diffConfigurations } from '@holdfast/model';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
+import { findUnchosenModes } from '@holdfast/replication';
 
 /**
  * Returns the change that writes the former default, `synchronous=on`, into the databases whose commits would wait

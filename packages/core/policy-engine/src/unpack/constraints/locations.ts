@@ -3,10 +3,10 @@ import {
   expandSubmatches,
   type LocationConstraint,
   matchNodeName,
-  Pattern,
   type Rule,
   scoreOr,
 } from '@holdfast/model';
+import { Pattern } from '@holdfast/text';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import type { NodeInstance } from '../../state/node-instance.ts';
 import { Discovery } from '../../state/node-table.ts';

@@ -1,6 +1,7 @@
 import { installedAgents } from '@holdfast/admin';
 import { type AgentQuery, formatAgentQuery, parseAgentQuery, useLocalAgents } from '@holdfast/crmsh-pcs';
-import { EXIT, formatTable } from '@holdfast/model';
+import { EXIT } from '@holdfast/model';
+import { formatTable } from '@holdfast/text';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
 

@@ -1,5 +1,6 @@
 import { fetchConfiguration, withoutNode } from '@holdfast/admin';
-import { ConfigurationFacts, formatTable, HoldfastError, namedAgents } from '@holdfast/model';
+import { ConfigurationFacts, HoldfastError, namedAgents } from '@holdfast/model';
+import { formatTable } from '@holdfast/text';
 import { Flags } from '@oclif/core';
 import { checkCluster } from '../../cluster/check-cluster.ts';
 import { checkFenceKinds } from '../../cluster/check-fence-kinds.ts';

@@ -6,8 +6,7 @@ import {
   writeInitialDefaults,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { outlastElection } from '@holdfast/model';
-import { TOKEN_LIMITS } from '@holdfast/protocol';
+import { outlastElection, TOKEN_LIMITS } from '@holdfast/protocol';
 import { Flags } from '@oclif/core';
 import { checkPlatform } from '../../cluster/check-timing.ts';
 import { confirmMembership, type MembershipResult } from '../../cluster/existing-membership.ts';

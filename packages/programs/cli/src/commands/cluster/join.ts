@@ -1,6 +1,13 @@
 import { DEFAULT_SOCKET } from '@holdfast/client';
-import { DEFAULT_TIMING, formatTiming, HoldfastError, isSameTiming, outlastElection } from '@holdfast/model';
-import { readTokenBody, splitJoinToken } from '@holdfast/protocol';
+import { HoldfastError } from '@holdfast/model';
+import {
+  DEFAULT_TIMING,
+  formatTiming,
+  isSameTiming,
+  outlastElection,
+  readTokenBody,
+  splitJoinToken,
+} from '@holdfast/protocol';
 import { Args, Flags } from '@oclif/core';
 import { confirmMembership, type MembershipResult } from '../../cluster/existing-membership.ts';
 import { localAddresses, routeTowards } from '../../cluster/local-addresses.ts';

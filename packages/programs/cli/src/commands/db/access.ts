@@ -1,5 +1,5 @@
 import { changeShared, parametersOf, requireShared } from '@holdfast/admin';
-import { sharedEntriesIn } from '@holdfast/model';
+import { sharedEntriesIn } from '@holdfast/replication';
 import { Flags } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 

@@ -7,7 +7,9 @@ import {
   readDatabases,
   reportsOf,
 } from '@holdfast/admin';
-import { escapeControlCharactersDeep, HoldfastError, inspectableDatabases } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { inspectableDatabases } from '@holdfast/replication';
+import { escapeControlCharactersDeep } from '@holdfast/text';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 

@@ -1,5 +1,5 @@
 import { reinitReplica } from '@holdfast/admin';
-import { obstacleText, rehearse } from '@holdfast/model';
+import { obstacleText, rehearse } from '@holdfast/replication';
 import { Args } from '@oclif/core';
 import { acceptFlag } from '../../command/accept-flag.ts';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';

@@ -1,5 +1,6 @@
 import { changeShared, parametersOf, pendingSettings, requireShared } from '@holdfast/admin';
-import { formatSharedSettings, HoldfastError, parseSharedSetting, sharedSettingsIn } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { formatSharedSettings, parseSharedSetting, sharedSettingsIn } from '@holdfast/replication';
 import { Flags } from '@oclif/core';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 

@@ -1,5 +1,6 @@
 import { databaseAsJson, displayedDatabases, formatDatabase, paint, wantsColour } from '@holdfast/admin';
-import { escapeControlCharactersDeep, HoldfastError } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/text';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 

@@ -1,5 +1,5 @@
-import { fetchHistory, findStory, storyDetails } from '@holdfast/admin';
-import type { ControlClient, Story } from '@holdfast/client';
+import { fetchHistory, findStory, type Story, storyDetails } from '@holdfast/admin';
+import type { ControlClient } from '@holdfast/client';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 

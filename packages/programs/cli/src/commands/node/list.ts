@@ -1,6 +1,7 @@
 import { formatNodes, paint, wantsColour } from '@holdfast/admin';
 import type { NodeReport } from '@holdfast/client';
-import { escapeControlCharactersDeep, HoldfastError } from '@holdfast/model';
+import { HoldfastError } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/text';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 

@@ -1,5 +1,6 @@
 import { formatPool, type PoolView, paint, readPools, wantsColour } from '@holdfast/admin';
-import { escapeControlCharactersDeep, HoldfastError, primitivesOf } from '@holdfast/model';
+import { HoldfastError, primitivesOf } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/text';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 

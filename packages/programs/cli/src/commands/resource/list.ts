@@ -1,6 +1,7 @@
 import { formatResources, paint, wantsColour } from '@holdfast/admin';
 import type { ResourceReport } from '@holdfast/client';
-import { escapeControlCharactersDeep, isFenceAgent } from '@holdfast/model';
+import { isFenceAgent } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/text';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
