@@ -19,7 +19,7 @@ describe('S5: the simulator compares whole states', () => {
     ReplicatedState.prototype.apply = function (this: ReplicatedState, index, commands, prepared) {
       if (index > 20 && odd === undefined) {
         odd = this;
-        this.audits.add({ action: 'stop-all', who: 'nobody', reason: '', atMs: 0 });
+        this.audits.add({ action: { kind: 'stopAll' }, who: 'nobody', reason: '', atMs: 0 });
       }
       return apply.call(this, index, commands, prepared);
     };

@@ -115,7 +115,7 @@ test('a damaged pool state is unknown or can be displayed', () => {
   const pool = { service: 'c:1', backend: 'ipvs', servers: [server] };
   const json = retyped(pool).map((text) => encodeURIComponent(text));
   fuzz(fc.oneof(json, damaged(encodeCompactPoolState(pool))), (text) => {
-    const state = pool.poolStateFromText(text);
+    const state = poolStateFromText(text);
     if (state)
       expect(formatPool({ id: 'p', node: 'n1', ...state }, NOW_MS, PLAIN).join()).not.toContain('undefined');
   });

@@ -1,17 +1,24 @@
 import { type Configuration, redactForAudit, secretTest } from '@holdfast/model';
-import type { AuditRecord } from '@holdfast/protocol';
+import {
+  type AuditAction,
+  type AuditKind,
+  type AuditRecord,
+  decodeAuditAction,
+  encodeAuditAction,
+} from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { isMerelyAdvanced } from '@holdfast/replication';
 import { changeDifference, type Touched, touchedBetween, touchedBy } from './change-difference.ts';
 import { drainAction } from './drain-lock.ts';
 
-/** Prefix of the audit record for a resource that was found active on two nodes. */
-export const RUNNING_TWICE = 'running-twice';
 /** Separate limits per category, so that a script's frequent changes cannot evict the record of a fencing. */
 const MAX_RECORDS = { change: 600, event: 400 } as const;
 const MAX_CHARS = 400;
 /** The actions that count as changes by operators or programs, as opposed to actions of the cluster. */
-const CHANGES: ReadonlySet<string> = new Set(['configure', 'attribute', 'ticket']);
+const CHANGES: ReadonlySet<AuditKind> = new Set(['configure', 'attribute', 'ticket']);
+
+/** An audit record before it is stored. */
+type AuditEntry = Omit<AuditRecord, 'action'> & { readonly action: AuditAction };
 
 /**
  * The audit records of operator changes and of cluster actions on nodes, oldest first. They are replicated state, so
@@ -21,29 +28,48 @@ export class AuditTrail {
   /** Total number of records ever added on this node. Callers compare it to detect new records. */
   count = 0;
   #kept: AuditRecord[] = [];
+  /** The action of each record in `#kept`. */
+  #actions: AuditAction[] = [];
   readonly #sizes = { change: 0, event: 0 };
 
   get records(): readonly AuditRecord[] {
     return this.#kept;
   }
 
-  add(record: AuditRecord): void {
-    this.#kept.push(bounded(record));
+  /** Returns the records of one kind, each with the fields of its action. */
+  ofKind<Kind extends AuditKind>(kind: Kind): (AuditRecord & Extract<AuditAction, { kind: Kind }>)[] {
+    const isWanted = (action?: AuditAction): action is Extract<AuditAction, { kind: Kind }> =>
+      action?.kind === kind;
+    return this.#kept.flatMap((record, index) => {
+      const action = this.#actions[index];
+      return isWanted(action) ? { ...record, ...action } : [];
+    });
+  }
+
+  add(entry: AuditEntry): void {
+    this.addStored({ ...entry, action: encodeAuditAction(entry.action) });
+  }
+
+  addStored(record: AuditRecord): void {
+    const kept = bounded(record);
+    const action = decodeAuditAction(kept.action);
+    const category = categoryOf(action);
+    this.#kept.push(kept);
+    this.#actions.push(action);
     this.count++;
-    const category = categoryOf(record);
     if (++this.#sizes[category] <= MAX_RECORDS[category]) return;
     this.#sizes[category]--;
-    this.#kept.splice(
-      this.#kept.findIndex((each) => categoryOf(each) === category),
-      1,
-    );
+    const oldest = this.#actions.findIndex((each) => categoryOf(each) === category);
+    this.#kept.splice(oldest, 1);
+    this.#actions.splice(oldest, 1);
   }
 
   restore(records: readonly AuditRecord[]): void {
     this.#kept = [];
+    this.#actions = [];
     this.#sizes.change = 0;
     this.#sizes.event = 0;
-    for (const record of records) this.add(record);
+    for (const record of records) this.addStored(record);
   }
 
   /** Records an applied command and its effect on the configuration. */
@@ -57,7 +83,7 @@ function recordOf(
   command: ReplicatedCommand,
   before: Configuration,
   after: Configuration,
-): AuditRecord | undefined {
+): AuditEntry | undefined {
   switch (command.kind) {
     case 'configure': {
       const touched = touchedBy(command.change);
@@ -76,42 +102,64 @@ function recordOf(
       );
       // Skip unchanged values, which agents set repeatedly, and entries from older versions, which have no author or
       // time.
-      return command.by && record.difference.length > 0 ? { ...record, action: 'attribute' } : undefined;
+      return command.by && record.difference.length > 0
+        ? { ...record, action: { kind: 'attribute' } }
+        : undefined;
     }
     case 'ticket':
       return (
         command.by && {
           ...authorOf({ ...command, atMs: command.atMs ?? 0 }),
-          action: `token for ${command.name ?? 'any name'}`,
+          action:
+            typeof command.name === 'string'
+              ? { kind: 'invitation', node: command.name }
+              : { kind: 'openInvitation' },
         }
       );
     case 'pageToken': {
       const { name, roles } = command.token;
-      const rights = roles.length > 0 ? ` as ${roles.join(', ')}` : '';
-      return { ...authorOf(command), action: `dashboard token for ${name}${rights}` };
+      const action: AuditAction =
+        roles.length > 0
+          ? { kind: 'dashboardTokenWithRoles', name, roles: roles.join(', ') }
+          : { kind: 'dashboardToken', name };
+      return { ...authorOf(command), action };
     }
     case 'pageTokenEnd':
-      return { ...authorOf(command), action: `dashboard token of ${command.name} revoked` };
+      return { ...authorOf(command), action: { kind: 'dashboardTokenEnd', name: command.name } };
     case 'pageAuthority':
-      return { ...authorOf(command), action: 'authority for the certificates of the dashboard' };
+      return { ...authorOf(command), action: { kind: 'dashboardAuthority' } };
     case 'pageAuthorityEnd':
-      return { ...authorOf(command), action: 'authority for the certificates of the dashboard ended' };
+      return { ...authorOf(command), action: { kind: 'dashboardAuthorityEnd' } };
     case 'siteTicket': {
       const { id, change } = command;
       const lines = Object.entries(change ?? {}).map(
         ([name, value]) => `${id} ${name}=${value ?? '(removed)'}`,
       );
-      return { ...authorOf(command), action: 'ticket', difference: change ? lines : [`${id} (forgotten)`] };
+      return {
+        ...authorOf(command),
+        action: { kind: 'ticket' },
+        difference: change ? lines : [`${id} (forgotten)`],
+      };
     }
     case 'drain':
       return { ...authorOf({ ...command, origin: 'the cluster' }), action: drainAction(command) };
     case 'addMember':
-      return { action: `member ${command.name} joined`, who: 'its token', reason: '', atMs: command.atMs };
+      return {
+        action: { kind: 'joined', node: command.name },
+        who: 'its token',
+        reason: '',
+        atMs: command.atMs,
+      };
     case 'proof': {
       const { target, method, device, atMs } = command;
       // An operator's confirmation needs no record here, because it comes with its own `audit` command.
       if (method === 'operator') return undefined;
-      return { action: `fenced ${target}`, who: 'the cluster', reason: `${method} by ${device}`, atMs };
+      return {
+        action: { kind: 'fenced', node: target },
+        who: 'the cluster',
+        reason: `${method} by ${device}`,
+        atMs,
+      };
     }
     default:
       return undefined;
@@ -131,14 +179,14 @@ function changeRecord(
   before: Configuration,
   after: Configuration,
   touched: Touched,
-): AuditRecord & { readonly difference: readonly string[] } {
+): AuditEntry & { readonly difference: readonly string[] } {
   const isSecret = secretTest(command.privateNames ?? []);
   const { lines: difference, secrets } = changeDifference(before, after, touched, isSecret);
   const author = authorOf(command);
   return {
     ...author,
     reason: redactForAudit(author.reason, isSecret, secrets),
-    action: 'configure',
+    action: { kind: 'configure' },
     difference,
   };
 }
@@ -160,9 +208,9 @@ export function auditOf(command: Extract<ReplicatedCommand, { kind: 'audit' }>):
   return { action, who: by.user === who ? who : `${who} (${by.user})`, reason, atMs, host: by.host };
 }
 
-function categoryOf({ action }: AuditRecord): 'change' | 'event' {
+function categoryOf({ kind }: AuditAction): keyof typeof MAX_RECORDS {
   // Draining every node of a large cluster writes many records, which must not evict those of fencing.
-  return CHANGES.has(action) || action.startsWith('drain of ') ? 'change' : 'event';
+  return CHANGES.has(kind) || kind.startsWith('drain') ? 'change' : 'event';
 }
 
 /** Shortens a record, and hides what looks secret in it, because clients and earlier versions may have left it in. */

@@ -1,4 +1,5 @@
-import type { Drain, DrainChange, DrainEvent } from '@holdfast/protocol/log';
+import type { AuditAction } from '@holdfast/protocol';
+import type { Drain, DrainChange } from '@holdfast/protocol/log';
 import { nextDrain } from './drain-machine.ts';
 
 /** The fields of a snapshot that hold the drains. All are absent below feature level 7. */
@@ -14,18 +15,18 @@ export interface DrainSnapshot {
 /** A client that is suspended while this many later drains are aborted counts as a new one. */
 const MAX_ABORTED = 256;
 
-const AUDIT_ACTIONS: Readonly<Record<DrainEvent['type'], string>> = {
-  begin: 'started',
-  start: 'runs its command',
-  exited: 'finished its command',
-  rebooting: 'waits for the reboot',
-  rebooted: 'continues after the reboot',
-  complete: 'completed',
-  cancel: 'cancelled',
-  abort: 'aborted',
-  fail: 'failed',
-  clear: 'cleared',
-};
+const AUDIT_KINDS = {
+  begin: 'drainBegin',
+  start: 'drainStart',
+  exited: 'drainExited',
+  rebooting: 'drainRebooting',
+  rebooted: 'drainRebooted',
+  complete: 'drainComplete',
+  cancel: 'drainCancel',
+  abort: 'drainAbort',
+  fail: 'drainFail',
+  clear: 'drainClear',
+} as const;
 
 /** The lock that lets one node at a time be drained. It is not configuration, so no restore or undo changes it. */
 export class DrainLock {
@@ -82,7 +83,8 @@ export class DrainLock {
 }
 
 /** Returns the action of an event's audit record. */
-export function drainAction({ node, event }: DrainChange): string {
-  const why = event.type === 'fail' || event.type === 'abort' ? `: ${event.problem}` : '';
-  return `drain of ${node} ${AUDIT_ACTIONS[event.type]}${why}`;
+export function drainAction({ node, event }: DrainChange): AuditAction {
+  if (event.type === 'fail' || event.type === 'abort')
+    return { kind: AUDIT_KINDS[event.type], node, problem: event.problem };
+  return { kind: AUDIT_KINDS[event.type], node };
 }

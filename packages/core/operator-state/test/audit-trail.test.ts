@@ -92,10 +92,10 @@ describe('the audit trail', () => {
 
   test('is bounded in size, and configuration changes do not evict fencing records', () => {
     const trail = new AuditTrail();
-    trail.add({ action: 'fenced n2', who: 'the cluster', reason: 'power', atMs: 0 });
+    trail.addStored({ action: 'fenced n2', who: 'the cluster', reason: 'power', atMs: 0 });
     for (let atMs = 1; atMs <= 2000; atMs++) {
       const difference = Array.from({ length: 12 }, () => 'x'.repeat(5000));
-      trail.add({ action: 'configure', who: 'y'.repeat(5000), reason: '', atMs, difference });
+      trail.addStored({ action: 'configure', who: 'y'.repeat(5000), reason: '', atMs, difference });
     }
     expect(trail.records).toHaveLength(601);
     expect(trail.records[0]?.action).toBe('fenced n2');

@@ -1,8 +1,6 @@
 import { isReachable, refusal } from '@holdfast/cluster-state';
-import type { Leadership, NodeContext, Respond } from '@holdfast/node';
-import { authorshipOf, recordRequest } from '@holdfast/node';
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { fencingFailure } from '@holdfast/protocol';
+import { authorshipOf, type Leadership, type NodeContext, type Respond, recordRequest } from '@holdfast/node';
+import { type ApiRequest, type ApiResponse, encodeAuditAction, fencingFailure } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 import { commitResponse } from './commit-response.ts';
 
@@ -24,7 +22,7 @@ export function fenceOnRequest(
     respond(refusal('REQUEST_INVALID', { problem }));
     return;
   }
-  recordRequest(context, `fence ${node} (${action})`, request);
+  recordRequest(context, { kind: 'fenceRequest', node, method: action }, request);
   leadership.fencing.order(node, action, origin, 'requested by an operator', (confirmed, reason) => {
     leadership.schedule.invalidateAndRetry(
       `the requested fencing of ${node} ${confirmed ? 'succeeded' : 'failed'}`,
@@ -84,7 +82,7 @@ export function confirmFenced(
   const commands: ReplicatedCommand[] = [
     {
       kind: 'audit',
-      action: `confirm-fenced ${node}`,
+      action: encodeAuditAction({ kind: 'confirmFenced', node }),
       who: operator,
       reason,
       ...authorshipOf(context, request),

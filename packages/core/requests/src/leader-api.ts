@@ -1,13 +1,14 @@
 import { awaitedForMigration, claimReport, orInternalError, refusal } from '@holdfast/cluster-state';
 import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
-import type { Leadership, Respond } from '@holdfast/node';
 import {
   authorshipOf,
   clearFailures,
   historyIdsOf,
   isKnownResource,
+  type Leadership,
   type NodeContext,
   orderReprobe,
+  type Respond,
   readOnly,
   recordRequest,
   unlockCommands,
@@ -286,7 +287,7 @@ export class LeaderApi {
     if ((operation ?? 'stop') === 'stop') leadership.planner.stopFencings.cleanUp(targets);
     recordRequest(
       this.#context,
-      `cleanup of ${request.resource ?? 'all resources'} on ${node ?? 'all nodes'}`,
+      { kind: 'cleanup', resource: request.resource ?? 'all resources', node: node ?? 'all nodes' },
       request,
     );
     leadership.schedule.invalidateAndRetry('failures were cleaned up', 'request');

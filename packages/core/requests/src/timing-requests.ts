@@ -3,6 +3,7 @@ import { authorshipOf, type NodeContext, type Respond, toleranceOf } from '@hold
 import {
   type ApiRequest,
   DETECTION_TIMEOUT_MS,
+  encodeAuditAction,
   SILENCE_TOLERANCE_MS,
   type TimingAnswer,
 } from '@holdfast/protocol';
@@ -54,7 +55,12 @@ export class TimingRequests {
       return;
     }
     const change = { toleranceMs, ...(isDetectionNew && { detectionMs }) };
-    const action = `timing: tolerance ${toleranceMs} ms${isDetectionNew ? `, detection timeout ${detectionMs} ms` : ''}`;
+    const tolerance = { toleranceMs: String(toleranceMs) };
+    const action = encodeAuditAction(
+      isDetectionNew
+        ? { kind: 'detection', ...tolerance, detectionMs: String(detectionMs) }
+        : { kind: 'tolerance', ...tolerance },
+    );
     const { by, atMs } = authorshipOf(this.#context, request);
     const author = { who: by?.user ?? origin, reason: by?.command ?? '', atMs, ...(by && { by }) };
     this.#isProposing = true;

@@ -8,7 +8,6 @@ import {
   isTrue,
   plainValue,
 } from '@holdfast/model';
-import { RUNNING_TWICE } from '@holdfast/operator-state';
 import { neverJoined } from '@holdfast/planning';
 import type { NodeModes } from '@holdfast/policy-engine';
 import {
@@ -423,9 +422,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     const attributesOf = (node: string) => leadership.reports.get(node)?.attributes ?? {};
     found.push(...missingPromotions(context, leadership.reading.latest().instances, attributesOf));
   }
-  for (const { action, reason, atMs } of state.audits.records) {
-    if (!action.startsWith(RUNNING_TWICE) || wallMs - atMs > TWICE_SHOWN_MS) continue;
-    const instance = action.slice(RUNNING_TWICE.length + 1);
+  for (const { instance, reason, atMs } of state.audits.ofKind('runningTwice')) {
+    if (wallMs - atMs > TWICE_SHOWN_MS) continue;
     const what = `${instance} was active on more than one node at ${new Date(atMs).toISOString()}: ${reason}`;
     const about = { resources: [instance], key: `${instance} ${atMs}`, atMs };
     const advice = 'Make sure that only the cluster starts it, and then clean up the resource.';

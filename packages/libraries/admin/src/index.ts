@@ -135,7 +135,7 @@ export { withSecretsOf } from './history/present-secrets.ts';
 export { dayBefore, readTime, timeText } from './history/read-time.ts';
 export { statusDifference } from './history/status-difference.ts';
 export { stopRemarksSince } from './history/stop-remarks.ts';
-export { withAuditWording } from './history/stories/audit-wording.ts';
+export { auditText } from './history/stories/audit-wording.ts';
 export { eventText } from './history/stories/event-text.ts';
 export {
   type Downtime,

@@ -9,6 +9,7 @@ import {
   withoutRecords,
 } from '@holdfast/model';
 import type { CommittedChange } from '@holdfast/node';
+import { encodeAuditAction } from '@holdfast/protocol';
 import type { Journal } from '@holdfast/store';
 import { eventLine, KIND } from './history-line.ts';
 
@@ -121,7 +122,9 @@ export class VersionArchive {
     const record = records[0] ?? { action: 'configure', who: 'the cluster', reason: '', atMs: Date.now() };
     const { who, action, atMs } = record;
     const isVersion = !changesOnlyRecords(before.configuration, after.configuration);
-    const fields = isVersion ? { index, version, ...record } : { index, ...record, action: 'runtime record' };
+    const fields = isVersion
+      ? { index, version, ...record }
+      : { index, ...record, action: encodeAuditAction({ kind: 'runtimeRecord' }) };
     const event = { level: 'info', event: 'audit', message: `${who}: ${action}`, fields } as const;
     this.#journal.append(eventLine({ ...event, id: `v${version}`, from: this.#self, atMs }));
   }

@@ -1,6 +1,7 @@
 /** @holdfast/protocol: peer messages, control API types and their encodings. See README.md. */
 
 export { errorResponse, httpStatus } from './api-error.ts';
+export * from './audit-action.ts';
 export type * from './author.ts';
 export * from './bundle-reports.ts';
 export type * from './claim.ts';

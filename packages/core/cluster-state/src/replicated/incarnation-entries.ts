@@ -56,7 +56,7 @@ export function applyIncarnationEntry(
         state.ownershipRecords.releaseNode(member.name, incarnation, command.keeps);
         state.claims.releaseNode(member.name, incarnation);
         state.audits.add({
-          action: 'unsafe-recovery',
+          action: { kind: 'unsafeRecovery' },
           who: 'unsafe-recovery property',
           reason: `member ${member.name} lost`,
           atMs: command.atMs,
@@ -143,7 +143,7 @@ export function markOutdated(
   const member = state.members.get(node);
   if (member?.peerId !== peerId || member.outdated) return DONE;
   state.updateMember(member, { outdated: true });
-  state.audits.add({ action: 'outdated-store', who: node, reason: problem, atMs });
+  state.audits.add({ action: { kind: 'outdatedStore' }, who: node, reason: problem, atMs });
   return DONE;
 }
 
@@ -214,8 +214,12 @@ export function recover(
   if (own?.isVoteTaken) state.updateMember(own, { voter: true, isVoteTaken: false });
   state.stopAll = false;
   state.recovery = { ...decision, barred };
-  const loss = `writes acknowledged after log index ${lastIndex} are lost; left behind: ${barred.join(', ')}`;
-  const action = `forced-recovery of ${survivor}, epoch ${epoch}: ${loss}`;
-  state.audits.add({ action, who: operator, reason, atMs });
+  const loss = { epoch: String(epoch), index: String(lastIndex), barred: barred.join(', ') };
+  state.audits.add({
+    action: { kind: 'forcedRecovery', node: survivor, ...loss },
+    who: operator,
+    reason,
+    atMs,
+  });
   return DONE;
 }

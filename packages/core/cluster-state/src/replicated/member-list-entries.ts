@@ -63,7 +63,10 @@ export function moveMember(
   const member = state.members.get(node);
   if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'node', id: node });
   state.updateMember(member, { addresses });
-  state.audits.add({ ...authorOf(command), action: `member ${node} moved to ${addresses.join(', ')}` });
+  state.audits.add({
+    ...authorOf(command),
+    action: { kind: 'addresses', node, addresses: addresses.join(', ') },
+  });
   return DONE;
 }
 
@@ -76,7 +79,7 @@ export function setVote(
   const member = state.members.get(node);
   if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'node', id: node });
   state.updateMember(member, { voter, isVoteTaken: !voter });
-  state.audits.add({ ...authorOf(command), action: `vote of ${node} turned ${voter ? 'on' : 'off'}` });
+  state.audits.add({ ...authorOf(command), action: { kind: 'vote', node, state: voter ? 'on' : 'off' } });
   return DONE;
 }
 
@@ -102,6 +105,6 @@ export function removeMember(
   const author = authorOf(command);
   const removedBy = author.host === undefined ? author.who : `${author.who} on ${author.host}`;
   state.replaced.add({ peerId: member.peerId, name: node, atMs: author.atMs, removedBy });
-  state.audits.add({ ...author, action: `member ${node} removed` });
+  state.audits.add({ ...author, action: { kind: 'removed', node } });
   return DONE;
 }

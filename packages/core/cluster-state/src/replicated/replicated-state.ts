@@ -201,11 +201,11 @@ export class ReplicatedState extends StateFields {
         this.unprobed.end(command.resources);
         return DONE;
       case 'audit':
-        this.audits.add(auditOf(command));
+        this.audits.addStored(auditOf(command));
         return DONE;
       case 'stopAll':
         this.stopAll = true;
-        this.audits.add({ ...authorOf(command), action: 'stop-all' });
+        this.audits.add({ ...authorOf(command), action: { kind: 'stopAll' } });
         return DONE;
       case 'featureLevel':
         if (command.level > this.featureLevel && command.level <= commonFeatureLevel(this.members.values()))

@@ -1,4 +1,4 @@
-import type { ApiRequest, Author } from '@holdfast/protocol';
+import { type ApiRequest, type AuditAction, type Author, encodeAuditAction } from '@holdfast/protocol';
 import type { Uses } from '../node-context.ts';
 
 type Context = Uses<'replica' | 'wallMs'>;
@@ -22,8 +22,9 @@ export function authorshipOf({ wallMs: atMs }: Pick<Context, 'wallMs'>, request:
 }
 
 /** Writes an audit entry for a request that does not otherwise produce a log entry. */
-export function recordRequest(context: Context, action: string, request: ApiRequest): void {
+export function recordRequest(context: Context, what: AuditAction, request: ApiRequest): void {
   const { by, atMs } = authorshipOf(context, request);
+  const action = encodeAuditAction(what);
   if (by) context.replica.propose([{ kind: 'audit', action, who: by.user, reason: by.command, atMs, by }]);
 }
 

@@ -37,7 +37,7 @@ export class TieRequests {
     }
     this.#respond((request) => {
       const { node, action } = request;
-      recordRequest(this.#context, `fence ${node} (${action})`, request);
+      recordRequest(this.#context, { kind: 'fenceRequest', node, method: action }, request);
       return { ok: true, value: { node, action } };
     });
   }

@@ -6,6 +6,7 @@ import {
   HoldfastError,
   revisionedConfigurationFromJson,
 } from '@holdfast/model';
+import { encodeAuditAction } from '@holdfast/protocol';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { clusterTimeMs } from '../configuration/timed-edit.ts';
 
@@ -49,7 +50,7 @@ export async function fetchMembership(
     words: [' joined'],
   });
   const actions = new Set(events.map(({ fields }) => fields.action));
-  return (node) => !actions.has(`member ${node} joined`);
+  return (node) => !actions.has(encodeAuditAction({ kind: 'joined', node }));
 }
 
 function versionNumber(name: string): number {

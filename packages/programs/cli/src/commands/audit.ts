@@ -1,4 +1,4 @@
-import { withAuditWording } from '@holdfast/admin';
+import { auditText } from '@holdfast/admin';
 import type { AuditRecord } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
@@ -23,13 +23,12 @@ export class Audit extends HoldfastCommand {
     const records = await this.client(flags).audit();
     await this.reader(flags).checkAge();
     const wanted = flags.last === undefined ? records : records.slice(-flags.last);
-    for (const record of wanted) this.printLines(...describe(withAuditWording(record)));
+    for (const record of wanted) this.printLines(...describe(record));
     return wanted;
   }
 }
 
-function describe({ action, who, reason, atMs, host, difference = [] }: AuditRecord): string[] {
-  const time = new Date(atMs).toISOString().replace('T', ' ').slice(0, 19);
-  const what = action === 'configure' && reason !== '' ? reason : `${action}${reason && `: ${reason}`}`;
-  return [`${time}  ${who}${host ? ` on ${host}` : ''}: ${what}`, ...difference.map((line) => `    ${line}`)];
+function describe(record: AuditRecord): string[] {
+  const time = new Date(record.atMs).toISOString().replace('T', ' ').slice(0, 19);
+  return [`${time}  ${auditText(record)}`, ...(record.difference ?? []).map((line) => `    ${line}`)];
 }

@@ -1,6 +1,6 @@
+import { withPlainFencingReasons } from '@holdfast/health';
 import { formatAge } from '@holdfast/model';
 import { useEffect, useState } from 'preact/hooks';
-import { withPlainWording } from './wording.ts';
 
 /** Formats a local time of day, with the date if it is 20 hours old or more. */
 export function clockText(atMs: number): string {
@@ -13,7 +13,7 @@ export function clockText(atMs: number): string {
 
 /** Prepares a cluster message for display: plain words, local times for ISO timestamps, and real arrows. */
 export function plainText(text: string): string {
-  return withPlainWording(text)
+  return withPlainFencingReasons(text)
     .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (instant) => clockText(Date.parse(instant)))
     .replaceAll(' -> ', ' → ');
 }

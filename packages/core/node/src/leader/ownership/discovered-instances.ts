@@ -9,7 +9,7 @@ import {
   readTransitionKey,
 } from '@holdfast/cluster-state';
 import { OP_STATUS, ownershipSubject, promotedOwnership, type ResourceHistory } from '@holdfast/model';
-import { RUNNING_TWICE } from '@holdfast/operator-state';
+import { encodeAuditAction } from '@holdfast/protocol';
 import type { Holder, OwnershipRecord } from '@holdfast/protocol/log';
 import type { Uses } from '../../node-context.ts';
 import { ownershipRecordName } from './migration-targets.ts';
@@ -97,7 +97,13 @@ export class DiscoveredInstances {
     outbox.log('error', 'running-twice', `${instance} was ${where}`, { resource: instance, node: member });
     const who = replica.consensus.self;
     replica.propose([
-      { kind: 'audit', action: `${RUNNING_TWICE} ${instance}`, who, reason: where, atMs: wallMs },
+      {
+        kind: 'audit',
+        action: encodeAuditAction({ kind: 'runningTwice', instance }),
+        who,
+        reason: where,
+        atMs: wallMs,
+      },
     ]);
   }
 

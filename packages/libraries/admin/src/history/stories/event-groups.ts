@@ -1,13 +1,12 @@
 import { resourceIdOf } from '@holdfast/model';
-import type { CauseType, EventFields, HistoryEvent } from '@holdfast/protocol';
 import {
-  CLUSTER_EVENTS,
-  isFault,
-  isOperatorRequest,
-  known,
-  NODE_EVENTS,
-  RUNTIME_RECORD,
-} from './event-kinds.ts';
+  type AuditKind,
+  type CauseType,
+  decodeAuditAction,
+  type EventFields,
+  type HistoryEvent,
+} from '@holdfast/protocol';
+import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, NODE_EVENTS } from './event-kinds.ts';
 import type { QuorumLosses } from './quorum-losses.ts';
 
 /** Time for which an entry accepts related events while none of its transitions is running. Milliseconds. */
@@ -27,7 +26,14 @@ const MAX_TRANSITION_MS = 20 * 60_000;
 const MAX_WAITING = 50;
 
 /** The audit actions that change which nodes are in the cluster. A change of address does not. */
-const MEMBERSHIP_ACTION = /^(stop-all$|fence |fenced |confirm-fenced |member \S+ (joined|removed)$)/;
+const MEMBERSHIP_ACTIONS: ReadonlySet<AuditKind> = new Set([
+  'stopAll',
+  'fenceRequest',
+  'fenced',
+  'confirmFenced',
+  'joined',
+  'removed',
+]);
 
 /** The events of one entry. */
 interface Group {
@@ -135,10 +141,11 @@ class EventGrouper {
 
   #takeAudit(event: HistoryEvent, fields: EventFields['audit']): void {
     const { action, who, reason, difference = [] } = fields;
-    if (action === RUNTIME_RECORD || action.startsWith('running-twice ')) {
+    const { kind } = decodeAuditAction(action);
+    if (kind === 'runtimeRecord' || kind === 'runningTwice') {
       this.#takeSideEffect(event);
-    } else if (MEMBERSHIP_ACTION.test(action)) {
-      if (action === 'stop-all') this.#hasStoppedAll = true;
+    } else if (MEMBERSHIP_ACTIONS.has(kind)) {
+      if (kind === 'stopAll') this.#hasStoppedAll = true;
       if (isOperatorRequest(event)) this.#addTrigger(this.#create('membership'), event);
       else this.#takeMembership(event);
     } else {

@@ -1,4 +1,4 @@
-import { type HistoryEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
+import { decodeAuditAction, type HistoryEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 import { isFoundRunning } from './event-text.ts';
 
 /** A history event with typed fields, discriminated by `event`. */
@@ -52,9 +52,6 @@ export const NODE_EVENTS: ReadonlySet<string> = new Set([
   'member-outdated',
 ]);
 
-/** The audit action with which an agent or a drill stores its state. */
-export const RUNTIME_RECORD = 'runtime record';
-
 export function isFault(event: HistoryEvent): boolean {
   const typed = known(event);
   if (typed?.event !== 'operation-ended') return FAULTS.has(event.event);
@@ -64,6 +61,7 @@ export function isFault(event: HistoryEvent): boolean {
 /** Returns whether an event is an operator request, as opposed to an automatic action. */
 export function isOperatorRequest(event: HistoryEvent): boolean {
   const typed = known(event);
-  if (typed?.event !== 'audit' || typed.fields.action === RUNTIME_RECORD) return false;
+  if (typed?.event !== 'audit' || decodeAuditAction(typed.fields.action).kind === 'runtimeRecord')
+    return false;
   return typed.fields.host !== undefined || typed.fields.version !== undefined;
 }

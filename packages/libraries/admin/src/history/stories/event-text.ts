@@ -2,12 +2,13 @@ import { OCF, OP_STATUS, unexpectedCodeText } from '@holdfast/model';
 import {
   type ClusterEvent,
   type EventFields,
+  encodeAuditAction,
   type HistoryEvent,
   isTypedEvent,
   type TypedEvent,
 } from '@holdfast/protocol';
 import { durationText } from '@holdfast/text';
-import { withAuditWording } from './audit-wording.ts';
+import { auditText } from './audit-wording.ts';
 
 /** Formats an event as a sentence without a full stop. Unknown events use their own message. */
 export function eventText(event: HistoryEvent | ClusterEvent): string {
@@ -17,7 +18,7 @@ export function eventText(event: HistoryEvent | ClusterEvent): string {
 function typedText(typed: TypedEvent): string {
   switch (typed.event) {
     case 'audit':
-      return auditText(withAuditWording(typed.fields));
+      return changeText(typed.fields);
     case 'attributes': {
       const { node, changes } = typed.fields;
       const all = Object.entries(changes).map(([name, value]) =>
@@ -79,10 +80,10 @@ const PHASES: Readonly<Record<string, string>> = {
   superseded: 'was superseded',
 };
 
-function auditText({ who, host, action, reason, version }: EventFields['audit']): string {
-  const isChange = version !== undefined;
-  const what = isChange && reason !== '' ? reason : `${action}${reason === '' ? '' : `: ${reason}`}`;
-  return `${who}${host === undefined ? '' : ` on ${host}`}: ${what}${isChange ? ` (version ${version})` : ''}`;
+function changeText(fields: EventFields['audit']): string {
+  if (fields.version === undefined) return auditText(fields);
+  // A version is described by its command, whichever kind of change has made it.
+  return `${auditText({ ...fields, action: encodeAuditAction({ kind: 'configure' }) })} (version ${fields.version})`;
 }
 
 /** Describes a finished operation and its duration, including the agent's exit reason if it failed. */
