@@ -1,5 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import * as model from '@holdfast/model';
+import { poolStateFromText } from '@holdfast/pool';
 import * as replication from '@holdfast/replication';
 import { formatLine, readLines } from '@holdfast/store';
 import fc from 'fast-check';

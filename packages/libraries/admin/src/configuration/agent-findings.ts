@@ -34,8 +34,9 @@ export async function agentFindings(
     [...missing, ...found].filter((each) => each.level === level).map(({ problem }) => problem);
   const errors = problems('error');
   // The refusal of an agent that no node can execute already gives the cause.
+  const refused = missing.flatMap(({ level, agent }) => (level === 'error' ? agent : []));
   const unchecked = (report.unreadable ?? [])
-    .filter(({ problem }) => !errors.some((each) => each.endsWith(problem)))
+    .filter(({ agent }) => !refused.includes(agent))
     .map((each) => unreadableAgentWarning(`${users.get(each.agent)}`, each));
   return { errors, warnings: [...unchecked, ...problems('warning')] };
 }
@@ -70,6 +71,7 @@ function changedPart(configuration: Configuration, before: Configuration): Confi
 }
 
 interface Missing {
+  readonly agent: string;
   readonly level: 'error' | 'warning';
   readonly problem: string;
 }
@@ -84,12 +86,15 @@ function missingAgents(report: AgentsReport, configuration: Configuration, befor
     .filter((name) => !old.has(name) && !described.has(name))
     .map((name): Missing => {
       const about = `${users.get(name)}: agent ${name} is not installed`;
-      if (!/^(ocf|stonith):/.test(name)) return { level: 'warning', problem: `${about} on ${node}` };
+      if (!/^(ocf|stonith):/.test(name))
+        return { agent: name, level: 'warning', problem: `${about} on ${node}` };
       const cause = unreadable.find(({ agent }) => agent === name)?.problem;
       const suggestion = suggestAgent(name, installed);
       const hint = cause ? `: ${cause}` : suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
-      if (unheard.length === 0) return { level: 'error', problem: `${about} on any node${hint}` };
+      if (unheard.length === 0)
+        return { agent: name, level: 'error', problem: `${about} on any node${hint}` };
       return {
+        agent: name,
         level: 'warning',
         problem: `${about} on ${node}, and ${unheard.join(', ')} did not respond${hint}`,
       };

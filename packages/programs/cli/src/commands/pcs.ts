@@ -90,7 +90,7 @@ export class Pcs extends EditCommand {
   protected override async catch(error: Error): Promise<void> {
     // Ansible's modules recognize a missing object by the wording of pcs.
     if (error instanceof HoldfastError && error.code === 'NO_SUCH_OBJECT')
-      error.message = error.message.replace(/not found$/, 'does not exist');
+      error.message = `${error.details.kind} ${error.details.id} does not exist`;
     return super.catch(error);
   }
 

@@ -98,10 +98,10 @@ function httpRequest(request: StoreRequest): HttpRequest {
 
 async function replyOf(response: Response, method: StoreRequest['method']): Promise<StoreReply> {
   if (response.ok) return { status: 'done', body: await response.text() };
-  const problem = await describeErrorResponse(response);
+  const { code, problem } = await readErrorResponse(response);
   if (method === 'create' && response.status === 412) return { status: 'exists' };
   // A missing bucket is an error rather than a missing object, since nothing can be created in it.
-  const isMissing = method === 'get' && response.status === 404 && !problem.includes('NoSuchBucket');
+  const isMissing = method === 'get' && response.status === 404 && code !== 'NoSuchBucket';
   return isMissing ? { status: 'missing' } : { status: 'failed', problem };
 }
 
@@ -159,13 +159,16 @@ async function serverTimeIfSkewed(response: Response): Promise<string | undefine
   return new Date(atMs).toISOString().replace(/[:-]|\.\d{3}/g, '');
 }
 
-async function describeErrorResponse(response: Response): Promise<string> {
+async function readErrorResponse(response: Response): Promise<{ code: string | undefined; problem: string }> {
   const text = await response.text();
   // S3 errors are XML documents, of which only the code and the message are useful.
   const [, code] = /<Code>([^<]*)</.exec(text) ?? [];
   const [, sentence] = /<Message>([^<]*)</.exec(text) ?? [];
   const reason = [code, sentence].filter(Boolean).join(': ') || text.trim();
-  return `the server returned HTTP ${response.status} ${reason.slice(0, MAX_ERROR_CHARS)}`.trim();
+  return {
+    code,
+    problem: `the server returned HTTP ${response.status} ${reason.slice(0, MAX_ERROR_CHARS)}`.trim(),
+  };
 }
 
 /** Matches the error codes for a certificate that is not signed by a trusted CA. */
