@@ -1,6 +1,6 @@
 /**
- * The stored form of each kind of audit action, with its fields. The log, the snapshots, the history and the API of every
- * release hold an action as this one string, so a form never changes. It is no text for people. The first match applies.
+ * The stored form of each kind of audit action, with its fields. The log, the snapshots, the history and the API of
+ * every release hold an action as this one string, so a form never changes. The first match applies.
  */
 const STORED = {
   configure: 'configure',

@@ -28,7 +28,6 @@ export interface ChangeOptions extends Consent {
 
 /** The record of a configuration change or an action on a node, replicated to all nodes. */
 export interface AuditRecord {
-  /** What has happened, in a form that never changes. */
   readonly action: string;
   readonly who: string;
   /** The operator's command, or the reason that was given. */
