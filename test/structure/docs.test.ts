@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { STATEMENT_HELP } from '../../packages/programs/cli/src/help/statement-help.ts';
 import { withAttributes } from './attribute-reference.ts';
 import { commandRuns } from './command-output.ts';
+import { withFindings } from './finding-reference.ts';
 import { cliPages, errorsText, exampleText, loadCommands, synopsis } from './generated-docs.ts';
 import { openApiText } from './openapi-document.ts';
 import { withShellHelp } from './shell-reference.ts';
@@ -36,6 +37,14 @@ describe('generated documents', () => {
     (name) => {
       const path = `docs/reference/${name}.md`;
       compare(path, withAttributes(readFileSync(join(ROOT, path), 'utf8')));
+    },
+  );
+
+  it.each(['metrics-and-alerts', 'incidents'])(
+    'docs/reference/%s.md matches the catalogue of findings',
+    (name) => {
+      const path = `docs/reference/${name}.md`;
+      compare(path, withFindings(readFileSync(join(ROOT, path), 'utf8')));
     },
   );
 

@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { RUNBOOKS } from '@holdfast/health';
-import { WARNING_LEVELS } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
+import { RUNBOOKS } from './finding-reference.ts';
 import { manualPages, markdownFiles, ROOT, sourceFiles } from './source-files.ts';
 
 const LINK = /\]\((?!\w+:)([^)\s#]*)(?:#([^)\s]*))?\)/g;
@@ -39,16 +38,14 @@ test('docs/index.md links to every page of the manual', () => {
   expect(manualPages().filter((name) => !linked.includes(name))).toEqual(['index.md']);
 });
 
-test.each(Object.entries(RUNBOOKS))(
-  'the runbook of %s exists, and the reference links to it',
-  (code, target) => {
+test.each(RUNBOOKS)(
+  'the runbook of $code exists, and the overview links to that of an incident',
+  ({ code, source, target }) => {
     const [page = '', anchor] = target.split('#');
     expect(manualPages()).toContain(page);
     if (anchor) expect(anchorsOf(`docs/${page}`)).toContain(anchor);
-    const rows = prose('docs/reference/metrics-and-alerts.md').split('\n');
-    const row = rows.find((each) => each.startsWith(`| \`${code}\` |`));
-    if (code in WARNING_LEVELS) expect(row).toContain(`](../${target}) |`);
-    else expect(prose('docs/operations.md')).toMatch(new RegExp(`\`${code}\`.*\\]\\(${target}\\)`));
+    if (source !== 'status')
+      expect(prose('docs/operations.md')).toMatch(new RegExp(`\`${code}\`.*\\]\\(${target}\\)`));
   },
 );
 

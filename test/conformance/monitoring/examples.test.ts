@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { INCIDENT_CONDITIONS } from '@holdfast/protocol';
+import { FINDINGS } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { OPEN } from '../../../packages/monitoring/alerts/test/incident-fixtures.ts';
 import {
@@ -56,7 +56,10 @@ test('the example rules and dashboard use only metrics that exist', async () => 
 
 test('every condition of an incident has exactly one rule', () => {
   const covered = [...RULES.matchAll(/^ +incident: (\w+)$/gm)].map(([, code]) => code);
-  expect(covered).toEqual(expect.arrayContaining([...INCIDENT_CONDITIONS]));
+  const conditions = Object.entries(FINDINGS).flatMap(([code, row]) =>
+    row.source !== 'status' && 'delay' in row ? code : [],
+  );
+  expect(covered).toEqual(expect.arrayContaining(['NO_QUORUM', ...conditions]));
   // The rule for all other incidents must exclude exactly these. HoldfastNoQuorum also fires without a leader.
   const excluded = [...RULES.matchAll(/code!~"(.*)"/g)].flatMap(([, codes = '']) => codes.split('|'));
   expect(excluded.toSorted()).toEqual([...covered, 'NO_LEADER'].toSorted());

@@ -9,7 +9,7 @@ import {
 import { isCoveredBy } from './incidents/incident-coverage.ts';
 import { listed } from './listed.ts';
 import { nodeProblems } from './node-problems.ts';
-import { mergeProblems, type Problem, type ProblemLevel, warningProblem } from './problem.ts';
+import { coded, mergeProblems, type Problem, type ProblemLevel, warningProblem } from './problem.ts';
 import { assessResource, isAsConfigured, isService, type ResourceHealth } from './resource-health.ts';
 import { resourceProblems } from './resource-problems.ts';
 
@@ -124,8 +124,7 @@ function quorumProblems(status: StatusReport): Problem[] {
       .map(({ name }) => name);
     const counted = `${votes.present} of ${votes.total} votes present, ${votes.needed} needed`;
     found.push({
-      code: 'NO_QUORUM',
-      level: 'critical',
+      ...coded('NO_QUORUM'),
       subjects: [],
       text: missing.length === 0 ? `${counted}.` : `${counted}: no contact with ${listed(missing)}.`,
       // Only the warning knows whether quorum has been lost for long enough to suggest a forced recovery.
@@ -135,8 +134,7 @@ function quorumProblems(status: StatusReport): Problem[] {
   const { recovery } = cluster;
   if (recovery)
     found.push({
-      code: 'FORCED_RECOVERY',
-      level: 'note',
+      ...coded('FORCED_RECOVERY'),
       subjects: [],
       text: `Forced recovery made ${recovery.survivor} the only voter`,
       atMs: recovery.atMs,

@@ -24,5 +24,5 @@ export {
 } from './problem.ts';
 export * from './resource-health.ts';
 export { afterFailedStarts, resourceProblems } from './resource-problems.ts';
-export { RUNBOOKS, runbookOf } from './runbooks.ts';
+export { runbookOf } from './runbooks.ts';
 export { ticketStateText } from './ticket-text.ts';

@@ -1,6 +1,6 @@
 import { type FenceReport, type NodeReport, type StatusReport, warningsOf } from '@holdfast/protocol';
 import { withPlainFencingReasons } from './fencing-reasons.ts';
-import { being, command, type Problem } from './problem.ts';
+import { being, coded, command, type Problem } from './problem.ts';
 import { disabledFenceDevices } from './resource-health.ts';
 
 /** Returns the problems of one node: first that of its state, if it has one, and last that of its links. */
@@ -19,16 +19,14 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
     });
   else if (standby && !isDrained(name, status))
     found.push({
-      code: 'NODE_STANDBY',
-      level: 'note',
+      ...coded('NODE_STANDBY'),
       subjects,
       ...being('in standby'),
       ...command('node', 'online', name),
     });
   if (maintenance)
     found.push({
-      code: 'NODE_MAINTENANCE',
-      level: 'note',
+      ...coded('NODE_MAINTENANCE'),
       subjects,
       text: 'is in maintenance mode: its resources are not monitored',
       manyText: 'are in maintenance mode: their resources are not monitored',
@@ -37,8 +35,7 @@ export function nodeProblems(node: NodeReport, status: StatusReport): Problem[] 
   const down = links.filter(({ up }) => !up).map(({ link }) => link);
   if (state === 'online' && status.quorate && down.length > 0)
     found.push({
-      code: 'LINK_DOWN',
-      level: 'warning',
+      ...coded('LINK_DOWN'),
       subjects,
       ...being(`unreachable on link ${down.join(', ')}`),
     });
@@ -53,7 +50,7 @@ export function awaitsFencing({ state, witness }: NodeReport, { fencing }: Statu
 function stateProblems(node: NodeReport, status: StatusReport): Problem[] {
   const { name, state, sinceMs, witness } = node;
   const about = { subjects: [name], ...(sinceMs === undefined ? {} : { sinceMs }) };
-  const down = { code: 'NODE_DOWN', level: 'warning', ...about } as const;
+  const down = { ...coded('NODE_DOWN'), ...about };
   const failure = lastFailure(node, status);
   switch (state) {
     case 'unclean': {
@@ -72,9 +69,7 @@ function stateProblems(node: NodeReport, status: StatusReport): Problem[] {
           ? `fencing failed: ${failure.error}${failure.device ? '' : disabledDevicesClause(status)}`
           : `resources may still be running there, and ${blocked}stay blocked until fencing is confirmed`;
       const remedy = command('node', 'confirm', name, '--help');
-      return [
-        { code: 'NODE_LOST', level: 'critical', ...about, ...being('lost and not fenced'), cause, ...remedy },
-      ];
+      return [{ ...coded('NODE_LOST'), ...about, ...being('lost and not fenced'), cause, ...remedy }];
     }
     case 'fenced': {
       const exit = warningsOf(status).find(
@@ -97,7 +92,9 @@ function stateProblems(node: NodeReport, status: StatusReport): Problem[] {
     default: {
       if (failure?.action !== 'on' || !isStillUsed(failure, status)) return [];
       const [text, cause] = ['could not be unfenced', failure.error ?? failure.reason];
-      return [{ ...down, code: 'NODE_NOT_UNFENCED', text, cause, ...command('history', '--node', name) }];
+      return [
+        { ...about, ...coded('NODE_NOT_UNFENCED'), text, cause, ...command('history', '--node', name) },
+      ];
     }
   }
 }

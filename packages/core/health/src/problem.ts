@@ -1,8 +1,9 @@
 import {
+  type CodeWith,
   commandOf,
+  FINDINGS,
   type Remedy,
   type StatusWarning,
-  type WarningCode,
   type WarningLevel,
 } from '@holdfast/protocol';
 import { listed } from './listed.ts';
@@ -14,21 +15,7 @@ import { listed } from './listed.ts';
 export type ProblemLevel = WarningLevel;
 
 /** The kind of a problem. A problem that repeats a status warning has that warning's code. */
-export type ProblemCode =
-  | WarningCode
-  | 'RESOURCE_DOWN'
-  | 'RESOURCE_DEGRADED'
-  | 'RESOURCE_FAILED_EARLIER'
-  | 'RESOURCE_UNATTENDED'
-  | 'RESOURCE_UNMANAGED'
-  | 'RESOURCE_MAINTENANCE'
-  | 'DEVICE_UNREACHABLE'
-  | 'NODE_DOWN'
-  | 'NODE_NOT_UNFENCED'
-  | 'NODE_STANDBY'
-  | 'NODE_MAINTENANCE'
-  | 'LINK_DOWN'
-  | 'FORCED_RECOVERY';
+export type ProblemCode = CodeWith<{ source: 'status' | 'assessment' }>;
 
 /** A problem that affects one or more resources or nodes in the same way. */
 export interface Problem {
@@ -56,6 +43,11 @@ export interface Problem {
   readonly help?: string;
   /** Set if the remedy is refused until the cluster has quorum. */
   readonly needsQuorum?: true;
+}
+
+/** Returns the fields of a problem that has the usual level of its code. */
+export function coded(code: ProblemCode): Pick<Problem, 'code' | 'level'> {
+  return { code, level: FINDINGS[code].level };
 }
 
 /** Returns the fields of a problem that has this remedy. */

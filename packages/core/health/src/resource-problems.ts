@@ -11,7 +11,7 @@ import {
 } from '@holdfast/protocol';
 import { describeFailures, retryAfter, sameAsNewest } from './describe-failure.ts';
 import { listed } from './listed.ts';
-import { being, command, type Problem, type ProblemLevel, remedied } from './problem.ts';
+import { being, coded, command, type Problem, type ProblemLevel, remedied } from './problem.ts';
 import { assessResource, instancesOf, isSteady, type ResourceHealth } from './resource-health.ts';
 
 type Predicate = Pick<Problem, 'text' | 'manyText'>;
@@ -257,8 +257,7 @@ function unattendedResources({ resources, nodes }: StatusReport): Problem[] {
         .filter((each) => each.nodes.includes(name))
         .map(
           ({ id }): Problem => ({
-            code: 'RESOURCE_UNATTENDED',
-            level: 'warning',
+            ...coded('RESOURCE_UNATTENDED'),
             subjects: [id],
             text: `was left running on ${name} and is not monitored`,
             manyText: `were left running on ${name} and are not monitored`,
@@ -283,17 +282,16 @@ function unmanagedResources(status: StatusReport): Problem[] {
     .filter((each) => !each.managed && !each.blocked && !each.removed && !each.disabled && !isLeftDown(each))
     .filter((each) => each.nodes.length === 0 || unmanagedOn(each).some((node) => !paused.has(node)))
     .map(({ id, maintenance }) => ({
-      level: 'note',
       subjects: [id],
       ...(maintenance
         ? {
-            code: 'RESOURCE_MAINTENANCE',
+            ...coded('RESOURCE_MAINTENANCE'),
             text: 'is in maintenance mode and is not monitored',
             manyText: 'are in maintenance mode and are not monitored',
             ...command('resource', 'maintenance', id, 'off'),
           }
         : {
-            code: 'RESOURCE_UNMANAGED',
+            ...coded('RESOURCE_UNMANAGED'),
             text: 'is unmanaged and will not be restarted if it fails',
             manyText: 'are unmanaged and will not be restarted if they fail',
             ...command('resource', 'manage', id),
@@ -317,8 +315,7 @@ function pastFailures({ failures, resources }: StatusReport, reported: ReadonlyS
     const [cause, retry] = [describeFailures([failure]), retryAfter(failure)];
     return [
       {
-        code: 'RESOURCE_FAILED_EARLIER',
-        level: 'warning',
+        ...coded('RESOURCE_FAILED_EARLIER'),
         subjects: [failure.resource],
         text: describePast(failure, byId.get(id)),
         atMs: failure.atMs,

@@ -1,22 +1,11 @@
-import type { Remedy, WarningCode } from './status-warning.ts';
+import type { CodeWith, FindingCode } from './finding-catalogue.ts';
+import type { Remedy } from './status-warning.ts';
 
-/** The conditions that open an incident and are not status warnings. docs/reference/incidents.md has them. */
-export const INCIDENT_CONDITIONS = [
-  'NO_QUORUM',
-  'FENCING_FAILED',
-  'RESOURCE_DOWN',
-  'RESOURCE_DEGRADED',
-  'NODE_DOWN',
-  'NO_REDUNDANCY',
-  'LINK_DOWN',
-  'MAINTENANCE_LEFT_ON',
-] as const;
-
-/**
- * The stable name of a kind of incident: one of `INCIDENT_CONDITIONS`, the code of a lasting status warning, or
- * `CLUSTER_OUTAGE`, which is reported after its end.
- */
-export type IncidentCode = (typeof INCIDENT_CONDITIONS)[number] | WarningCode | 'CLUSTER_OUTAGE';
+/** The stable name of a kind of incident. It may be the code of a lasting status warning. */
+export type IncidentCode = Extract<
+  FindingCode,
+  CodeWith<{ source: 'status' | 'incident' } | { delay: string }>
+>;
 
 /** A problem that needs an operator's attention, from its start until it is over. */
 export interface Incident {

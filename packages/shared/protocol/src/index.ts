@@ -19,6 +19,7 @@ export * from './drain.ts';
 export * from './drills.ts';
 export * from './feature-level.ts';
 export { fencingFailure } from './fencing-failure.ts';
+export * from './finding-catalogue.ts';
 export * from './framing.ts';
 export * from './history.ts';
 export * from './incident.ts';

@@ -1,80 +1,7 @@
-/** `critical`: an outage. `warning`: an operator should investigate. `note`: advice, nothing is wrong now. */
-export type WarningLevel = 'critical' | 'warning' | 'note';
-
-/** The level of each warning code. docs/reference/metrics-and-alerts.md describes the codes. */
-export const WARNING_LEVELS = {
-  NO_QUORUM: 'critical',
-  NO_LEADER: 'critical',
-  NODE_LOST: 'critical',
-  MIGRATION_PENDING: 'critical',
-  COMMITS_STALLED: 'critical',
-  ALL_RESOURCES_STOPPED: 'critical',
-  DRBD_SUSPENDED: 'critical',
-  DATABASE_LOST_COMMITS: 'critical',
-  TICKET_NOT_RELEASED: 'critical',
-  QUORUM_AT_RISK: 'warning',
-  FENCING_UNCONFIRMED: 'warning',
-  FENCING_UNTESTED: 'warning',
-  POWER_ON_FAILED: 'warning',
-  NO_FENCING: 'warning',
-  UNSAFE_RECOVERY: 'warning',
-  WITNESS_OBJECT_UNUSABLE: 'warning',
-  WITNESS_OBJECT_VANISHED: 'warning',
-  CLUSTER_MAINTENANCE: 'warning',
-  CLUSTER_STOPPING: 'warning',
-  DISK_STALLED: 'warning',
-  LINK_STALLED: 'warning',
-  DISK_FULL: 'warning',
-  PART_FAILED: 'warning',
-  DAEMON_EXITED: 'warning',
-  STORE_OUTDATED: 'warning',
-  ONE_WAY_LINK: 'warning',
-  PATH_DOWN: 'warning',
-  ADDRESS_OUTDATED: 'warning',
-  TIMING_DIFFERS: 'warning',
-  CLOCK_SKEW: 'warning',
-  REPEATED_RESETS: 'warning',
-  NODE_NEVER_JOINED: 'warning',
-  POLICY_ENGINE_FAILED: 'warning',
-  CONFIGURATION_IGNORED: 'warning',
-  FENCING_UNDECIDED: 'warning',
-  SHARED_ADDRESS: 'warning',
-  SHARED_DATA: 'warning',
-  START_REFUSED: 'warning',
-  AGENT_BROKEN: 'warning',
-  STOP_FENCING_USED: 'warning',
-  NO_PROMOTION_SCORE: 'warning',
-  RAN_TWICE: 'warning',
-  UNIT_UNCONTROLLED: 'warning',
-  NODE_NOT_READY: 'warning',
-  FILES_DIFFER: 'warning',
-  DATABASE_DEGRADED: 'warning',
-  REPLICA_WARNING: 'warning',
-  DLM_MEMBER_OFFLINE: 'warning',
-  TRACKED_CHECK_FAILING: 'warning',
-  ADDRESS_SET_INCOMPLETE: 'warning',
-  AGENT_DEGRADED: 'warning',
-  DRBD_STANDALONE: 'warning',
-  DRBD_DISCONNECTED: 'warning',
-  DRBD_RESYNCING: 'warning',
-  DRBD_DISK_DEGRADED: 'warning',
-  DRBD_STATE_UNKNOWN: 'warning',
-  DRBD_UNFENCED: 'warning',
-  TICKET_LAPSED: 'warning',
-  BOOTH_SILENT: 'warning',
-  CERTIFICATE_EXPIRING: 'warning',
-  ALERT_UNDELIVERED: 'warning',
-  EARLY_WARNING: 'warning',
-  LOG_UNWRITABLE: 'warning',
-  DRAIN_FAILED: 'warning',
-  NODE_DRAINING: 'note',
-  MAINTENANCE_ENDS: 'note',
-  TWO_VOTERS: 'note',
-  UPGRADE_INCOMPLETE: 'note',
-} as const satisfies Record<string, WarningLevel>;
+import { type CodeWith, FINDINGS, type FindingCode, type WarningLevel } from './finding-catalogue.ts';
 
 /** The stable name of a kind of warning. */
-export type WarningCode = keyof typeof WARNING_LEVELS;
+export type WarningCode = Extract<FindingCode, CodeWith<{ source: 'status' }>>;
 
 /** A status warning for programs, which should use the code, level and subjects because the text may change. */
 export interface StatusWarning {
@@ -132,7 +59,7 @@ export function statusWarning(
   about: Partial<Omit<StatusWarning, 'code' | 'level' | 'text' | 'fact'>> = {},
 ): StatusWarning {
   const text = `${proseOf(fact, about)}${about.remedy ? ` ${commandOf(about.remedy)}` : ''}`;
-  const level = WARNING_LEVELS[code];
+  const { level } = FINDINGS[code];
   return { code, level, nodes: [], resources: [], ...about, text, ...(text === fact ? {} : { fact }) };
 }
 

@@ -1,5 +1,7 @@
 import { resourceIdOf } from '@holdfast/model';
 import {
+  FINDINGS,
+  findingRow,
   type IncidentCode,
   isHarmful,
   lacksMajority,
@@ -7,7 +9,6 @@ import {
   reportedId,
   type StatusReport,
   type StatusWarning,
-  type WarningCode,
   warningKey,
   warningsOf,
 } from '@holdfast/protocol';
@@ -15,7 +16,7 @@ import { assess } from '../assess.ts';
 import { headlineOf } from '../headline.ts';
 import { lossSentence } from '../loss-sentence.ts';
 import { awaitsFencing, nodeProblems } from '../node-problems.ts';
-import { command, type Problem, warningProblem } from '../problem.ts';
+import { coded, command, type Problem, warningProblem } from '../problem.ts';
 import type { ResourceHealth } from '../resource-health.ts';
 import { resourceProblems } from '../resource-problems.ts';
 import type { Condition, Wait } from './condition.ts';
@@ -32,78 +33,6 @@ export interface ConditionContext {
   /** Returns the id under which an open incident knows a resource that was renamed, or else the id itself. */
   readonly formerId: (id: string) => string;
 }
-
-/** The wait of each status warning. `never`: it describes a choice of configuration, or repeats another condition. */
-const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
-  ALL_RESOURCES_STOPPED: 'outage',
-  DRBD_SUSPENDED: 'outage',
-  DATABASE_LOST_COMMITS: 'outage',
-  DRBD_STANDALONE: 'outage',
-  COMMITS_STALLED: 'outage',
-  DISK_STALLED: 'outage',
-  LINK_STALLED: 'outage',
-  DISK_FULL: 'outage',
-  PART_FAILED: 'outage',
-  AGENT_BROKEN: 'outage',
-  DAEMON_EXITED: 'never',
-  STORE_OUTDATED: 'outage',
-  POLICY_ENGINE_FAILED: 'outage',
-  RAN_TWICE: 'outage',
-  TICKET_LAPSED: 'outage',
-  TICKET_NOT_RELEASED: 'outage',
-  BOOTH_SILENT: 'warning',
-  EARLY_WARNING: 'outage',
-  DRAIN_FAILED: 'outage',
-  CLOCK_SKEW: 'outage',
-  ADDRESS_OUTDATED: 'warning',
-  DATABASE_DEGRADED: 'warning',
-  REPLICA_WARNING: 'warning',
-  NODE_NOT_READY: 'warning',
-  FILES_DIFFER: 'warning',
-  DRBD_DISCONNECTED: 'warning',
-  DRBD_DISK_DEGRADED: 'warning',
-  DRBD_STATE_UNKNOWN: 'warning',
-  DRBD_UNFENCED: 'warning',
-  FENCING_UNDECIDED: 'warning',
-  DLM_MEMBER_OFFLINE: 'warning',
-  TRACKED_CHECK_FAILING: 'warning',
-  ADDRESS_SET_INCOMPLETE: 'warning',
-  AGENT_DEGRADED: 'warning',
-  ONE_WAY_LINK: 'warning',
-  PATH_DOWN: 'warning',
-  WITNESS_OBJECT_UNUSABLE: 'warning',
-  WITNESS_OBJECT_VANISHED: 'warning',
-  CERTIFICATE_EXPIRING: 'warning',
-  ALERT_UNDELIVERED: 'warning',
-  NO_QUORUM: 'never',
-  NO_LEADER: 'never',
-  NODE_LOST: 'never',
-  MIGRATION_PENDING: 'never',
-  QUORUM_AT_RISK: 'never',
-  FENCING_UNCONFIRMED: 'never',
-  FENCING_UNTESTED: 'never',
-  POWER_ON_FAILED: 'never',
-  NO_FENCING: 'never',
-  UNSAFE_RECOVERY: 'never',
-  CLUSTER_MAINTENANCE: 'never',
-  CLUSTER_STOPPING: 'never',
-  REPEATED_RESETS: 'never',
-  NODE_NEVER_JOINED: 'never',
-  CONFIGURATION_IGNORED: 'never',
-  SHARED_ADDRESS: 'never',
-  SHARED_DATA: 'never',
-  UNIT_UNCONTROLLED: 'never',
-  START_REFUSED: 'never',
-  STOP_FENCING_USED: 'never',
-  NO_PROMOTION_SCORE: 'never',
-  DRBD_RESYNCING: 'never',
-  LOG_UNWRITABLE: 'never',
-  NODE_DRAINING: 'never',
-  MAINTENANCE_ENDS: 'never',
-  TWO_VOTERS: 'never',
-  TIMING_DIFFERS: 'never',
-  UPGRADE_INCOMPLETE: 'never',
-};
 
 /** Failure times have a resolution of one second, and precede the status report that shows the outage. */
 const FAILURE_SLACK_MS = 3000;
@@ -174,15 +103,13 @@ export function quorumCondition(status: StatusReport, wait: Wait): Condition {
   const advised = details.findLast(({ remedy }) => remedy !== undefined) ?? details.at(-1);
   const problem: Problem = {
     ...advised,
-    code: 'NO_QUORUM',
-    level: 'critical',
+    ...coded('NO_QUORUM'),
     subjects: [],
     text,
   };
   return {
     ...subjectless('NO_QUORUM', wait, [cause === '' ? problem : { ...problem, cause }]),
     key: `NO_QUORUM ${status.answeredBy}`,
-    severity: 'critical',
     nodes: [...new Set(warnings.flatMap(({ nodes }) => nodes))],
   };
 }
@@ -215,12 +142,13 @@ function outageWait(
   if (service === 'up') return undefined;
   // A warning reports suspended I/O, and a cluster that is kept stopped.
   if (problems.length === 0 || awaitsResource !== undefined) return 'never';
-  if (isFailing) return 'outage';
+  const { delay } = FINDINGS.RESOURCE_DOWN;
+  if (isFailing) return delay;
   // The resource is on its way up, as in a planned move or while a new database chooses its primary.
   if (isNew || (isDraining && !followsQuorumLoss) || problems.every(({ level }) => level !== 'critical'))
     return 'warning';
   // A new leader waits for the absent nodes before it starts anything, and the open incident covers that time.
-  return followsQuorumLoss ? 'recovery' : 'outage';
+  return followsQuorumLoss ? 'recovery' : delay;
 }
 
 function outageCondition(
@@ -231,11 +159,10 @@ function outageCondition(
 ): Condition {
   const repeated = { subjects: [id], text: 'fails repeatedly', manyText: 'fail repeatedly' };
   const shown: Problem | undefined =
-    wait === 'none' ? { code: 'RESOURCE_DOWN', level: 'critical', ...problem, ...repeated } : problem;
+    wait === 'none' ? { ...coded('RESOURCE_DOWN'), ...problem, ...repeated } : problem;
   return {
     ...subjectless('RESOURCE_DOWN', wait, shown && wait !== 'never' ? [shown] : []),
     key: resourceKey(formerId(id)),
-    severity: 'critical',
     resources: [id],
     sinceMs,
     family: parents[0],
@@ -254,7 +181,7 @@ function degradedConditions(
 ): Condition[] {
   if (state === 'running' && !maintenance) return [];
   const isNews = problem !== undefined && service === 'up' && !maintenance && !unstable.has(id);
-  const wait = state === 'degraded' ? 'outage' : 'warning';
+  const wait = state === 'degraded' ? FINDINGS.RESOURCE_DEGRADED.delay : 'warning';
   return [
     {
       ...subjectless('RESOURCE_DEGRADED', isNews ? wait : 'never', isNews ? [problem] : []),
@@ -280,8 +207,7 @@ function unfencedConditions(
   const problems = [...nodeProblems(node, status).slice(0, 1), ...blocked];
   return [
     {
-      ...ofNode('FENCING_FAILED', name, isUnderWay ? 'recovery' : 'outage', problems),
-      severity: 'critical',
+      ...ofNode('FENCING_FAILED', name, isUnderWay ? 'recovery' : FINDINGS.FENCING_FAILED.delay, problems),
       resources,
       sinceMs,
     },
@@ -303,7 +229,7 @@ function nodeConditions(node: NodeReport, status: StatusReport, context: Conditi
     .slice(0, 1)
     .map((each) => ({ ...command('history', '--node', name), ...each }));
   // A node that is joining for the first time has not been up yet.
-  const wait = isNews ? 'none' : node.incarnation === 0 ? 'never' : 'warning';
+  const wait = isNews ? 'none' : node.incarnation === 0 ? 'never' : FINDINGS.NODE_DOWN.delay;
   const down = { ...ofNode('NODE_DOWN', name, wait, problems), sinceMs };
   // The state of its links is unknown until the node is back.
   const link = ofNode('LINK_DOWN', name, 'never', []);
@@ -316,7 +242,12 @@ function linkConditions(node: NodeReport, status: StatusReport): Condition[] {
   const nodes = isLeader ? status.nodes.filter(({ state }) => state === 'online') : [node];
   const down = nodes.flatMap(({ links }) => links).find(({ up }) => !up);
   if (down === undefined) return [];
-  const condition = ofNode('LINK_DOWN', node.name, 'warning', nodeProblems(node, status).slice(-1));
+  const condition = ofNode(
+    'LINK_DOWN',
+    node.name,
+    FINDINGS.LINK_DOWN.delay,
+    nodeProblems(node, status).slice(-1),
+  );
   return [{ ...condition, family: `link ${down.link}`, ...(isLeader ? { wait: 'never' } : {}) }];
 }
 
@@ -326,12 +257,10 @@ function redundancyConditions({ forecast, nodes }: StatusReport, isAnyDown: bool
   if (!forecast.some(isHarmful)) return isAnyDown ? [subjectless('NO_REDUNDANCY', 'never', [])] : [];
   const harmful = forecast.filter(isHarmful);
   const text = lossSentence(forecast);
-  const wait = nodes.every(({ state }) => state === 'online') ? 'warning' : 'never';
+  const wait = nodes.every(({ state }) => state === 'online') ? FINDINGS.NO_REDUNDANCY.delay : 'never';
   return [
     {
-      ...subjectless('NO_REDUNDANCY', wait, [
-        { code: 'QUORUM_AT_RISK', level: 'warning', subjects: [], text },
-      ]),
+      ...subjectless('NO_REDUNDANCY', wait, [{ ...coded('QUORUM_AT_RISK'), subjects: [], text }]),
       nodes: harmful.map(({ member }) => member),
     },
   ];
@@ -342,16 +271,17 @@ function maintenanceConditions(
   problemsOf: (resource: string) => readonly Problem[],
 ): Condition[] {
   const code = 'MAINTENANCE_LEFT_ON';
+  const { delay } = FINDINGS[code];
   const ofCluster = warningsOf(status).filter((each) => each.code === 'CLUSTER_MAINTENANCE');
   return [
-    ...ofCluster.map((each) => subjectless(code, 'maintenance', [warningProblem(each)])),
+    ...ofCluster.map((each) => subjectless(code, delay, [warningProblem(each)])),
     ...status.nodes
       .filter(({ maintenance }) => maintenance)
       .map((node) =>
         ofNode(
           code,
           node.name,
-          'maintenance',
+          delay,
           nodeProblems(node, status).filter((each) => each.code === 'NODE_MAINTENANCE'),
         ),
       ),
@@ -360,7 +290,7 @@ function maintenanceConditions(
       .map(({ id }) => {
         // The status has no note for a resource whose node or cluster is in maintenance.
         const notes = problemsOf(id).filter((each) => each.code === 'RESOURCE_MAINTENANCE');
-        const condition = subjectless(code, notes.length > 0 ? 'maintenance' : 'never', notes);
+        const condition = subjectless(code, notes.length > 0 ? delay : 'never', notes);
         return { ...condition, key: `${code} resource ${id}`, resources: [id] };
       }),
   ];
@@ -371,9 +301,10 @@ function warningConditions(
   status: StatusReport,
   affected: ReadonlySet<string>,
 ): Condition[] {
-  const { code, level, nodes, resources } = warning;
-  const wait = WARNING_WAITS[code];
-  if (wait === undefined || wait === 'never') return [];
+  const { code, nodes, resources } = warning;
+  const wait = findingRow(code)?.delay;
+  // `quorumCondition` reports the loss of quorum.
+  if (wait === undefined || code === 'NO_QUORUM') return [];
   // NODE_DOWN does not say that the node's locks block the others, whereas FENCING_FAILED is already critical.
   const explains = (node: NodeReport) =>
     code === 'DLM_MEMBER_OFFLINE' ? awaitsFencing(node, status) : node.state !== 'online';
@@ -385,7 +316,6 @@ function warningConditions(
     {
       ...subjectless(code, isExplained ? 'never' : wait, [warningProblem(warning)]),
       key: warningKey(warning),
-      severity: level === 'critical' ? 'critical' : 'warning',
       nodes,
       resources,
     },
@@ -393,7 +323,8 @@ function warningConditions(
 }
 
 function subjectless(code: IncidentCode, wait: Wait, problems: readonly Problem[]): Condition {
-  return { key: code, code, severity: 'warning', wait, problems, nodes: [], resources: [] };
+  const severity = FINDINGS[code].level === 'critical' ? 'critical' : 'warning';
+  return { key: code, code, severity, wait, problems, nodes: [], resources: [] };
 }
 
 function ofNode(code: IncidentCode, name: string, wait: Wait, problems: readonly Problem[]): Condition {

@@ -1,5 +1,5 @@
 import { resourceIdOf } from '@holdfast/model';
-import type { Incident, StatusReport } from '@holdfast/protocol';
+import { FINDINGS, type Incident, type StatusReport } from '@holdfast/protocol';
 import { command, mergeProblems, sentenceOf } from '../problem.ts';
 import type { Condition, Wait } from './condition.ts';
 import { conditionsOf, quorumCondition, resourceKey } from './incident-conditions.ts';
@@ -120,7 +120,7 @@ export class IncidentDetector {
     isStarting: boolean,
   ): void {
     this.#isQuorumLossReported ||= open.some(({ incident }) => incident.code === 'NO_QUORUM');
-    const wait = this.#isQuorumLossReported ? 'never' : isStarting ? 'recovery' : 'outage';
+    const wait = this.#isQuorumLossReported ? 'never' : isStarting ? 'recovery' : FINDINGS.NO_QUORUM.delay;
     const condition = quorumCondition(status, wait);
     this.#held.set(condition.key, { condition, since, waitsSinceMs: since.nowMs });
     this.#clear.clear();

@@ -1,6 +1,7 @@
 import { durationText } from '@holdfast/client';
 import { assessResource, isService, listed } from '@holdfast/health';
 import {
+  FINDINGS,
   type Incident,
   type Outage,
   reportedId,
@@ -114,7 +115,7 @@ export class OutageDetector {
     const duration = durationText(resolvedMs - sinceMs);
     const incident = {
       code: 'CLUSTER_OUTAGE',
-      severity: 'critical',
+      severity: FINDINGS.CLUSTER_OUTAGE.level,
       summary: `The whole cluster was down for about ${duration}, which stopped ${listed(resources)}`,
       cause: `All nodes stopped without a shutdown at about ${new Date(sinceMs).toISOString().slice(0, 19)}Z`,
       help: null,

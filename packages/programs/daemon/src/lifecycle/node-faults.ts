@@ -3,6 +3,7 @@ import type { Logger, LogRecord, StoreCondition } from '@holdfast/ports';
 import {
   type EventFields,
   type EventName,
+  findingRow,
   type StatusWarning,
   statusWarning,
   type WarningCode,
@@ -16,15 +17,6 @@ const REPEAT_MS = 10_000;
 const PEER_EXPIRY_MS = 3.5 * REPEAT_MS;
 const MAX_WARNINGS = 20;
 const MAX_CHARS = 600;
-const SHARED_CODES: ReadonlySet<unknown> = new Set<WarningCode>([
-  'DISK_FULL',
-  'DISK_STALLED',
-  'PART_FAILED',
-  'DAEMON_EXITED',
-  'UNIT_UNCONTROLLED',
-  'ADDRESS_OUTDATED',
-  'CERTIFICATE_EXPIRING',
-]);
 
 /** The log events of parts that handle their own failure, with the names of those parts. */
 const FAILURE_EVENTS: ReadonlyMap<string, string> = new Map([
@@ -140,7 +132,7 @@ export class NodeFaults {
   onGossip(from: string, topic: string, payload: unknown): void {
     if (topic !== FAULTS_TOPIC || !Array.isArray(payload)) return;
     const warnings = payload.slice(0, MAX_WARNINGS).flatMap((each: Partial<StatusWarning> | null) => {
-      if (!SHARED_CODES.has(each?.code) || typeof each?.text !== 'string') return [];
+      if (!findingRow(String(each?.code))?.isOfHost || typeof each?.text !== 'string') return [];
       const cause = typeof each.cause === 'string' ? { cause: each.cause.slice(0, MAX_CHARS) } : {};
       const key = typeof each.key === 'string' ? { key: each.key.slice(0, MAX_CHARS) } : {};
       const about = { nodes: [from], ...cause, ...key };

@@ -10,12 +10,11 @@ import {
   isCoveredBy,
   nodeProblems,
   type Problem,
-  RUNBOOKS,
   resourceProblems,
   sentenceOf,
 } from '@holdfast/health';
 import { isFenceAgent, resourceIdOf } from '@holdfast/model';
-import { reportedId } from '@holdfast/protocol';
+import { type FindingCode, findingRow, reportedId } from '@holdfast/protocol';
 import { actionForArguments } from '../actions/operator-action.ts';
 import type { IncidentView, ProblemView, ResourceView } from './cluster-view.ts';
 
@@ -69,8 +68,8 @@ export function viewIncidents(status: StatusReport): IncidentView[] {
 }
 
 /** Returns the link to the runbook that the command line and the alerts name for a code. */
-export function viewRunbook(code: keyof typeof RUNBOOKS): Pick<ProblemView, 'runbook'> {
-  const page = RUNBOOKS[code];
+export function viewRunbook(code: FindingCode): Pick<ProblemView, 'runbook'> {
+  const page = findingRow(code)?.runbook;
   return page === undefined ? {} : { runbook: `/manual/${page}` };
 }
 
