@@ -4,20 +4,25 @@ import { measuredStore } from '@holdfast/metrics';
 import { ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
-import type { LinkQuality, StatusWarning } from '@holdfast/protocol';
+import {
+  type HostWarning,
+  hostWarningsIn,
+  type LinkQuality,
+  MAX_HOST_WARNINGS,
+  type StatusWarning,
+} from '@holdfast/protocol';
 import { LinkMonitor, type LinkMonitorOptions } from './link-monitor.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
 import {
-  diskErrorText,
-  type EarlyWarning,
+  diskErrorWarning,
   earlyWarning,
   type Health,
+  healthAgentWarning,
   healthOf,
   statusWarnings,
-  warningsIn,
 } from './warning-messages.ts';
 
-/** Gossip topic on which nodes publish their early warnings. */
+/** Gossip topic of early warnings. They have the form of a node's faults, but 0.13.0 expects them here. */
 export const WARNINGS_TOPIC = 'warnings';
 
 export interface EarlyWarningOptions extends MeasurementOptions, LinkMonitorOptions {
@@ -31,13 +36,12 @@ const CHECK_INTERVAL_MS = 60_000;
 const PEER_EXPIRY_MS = 3.5 * CHECK_INTERVAL_MS;
 /** Number of checks after which a restarted daemon has rediscovered any existing problem. */
 const WARM_UP_CHECKS = 10;
-const MAX_TEXTS = 20;
 /** Health attribute for `node-health-strategy`. Set only if `early-warning-health` is enabled. */
 const HEALTH = '#health-early-warning';
 const OPTION = 'early-warning-health';
 
 interface PeerWarnings {
-  readonly warnings: readonly EarlyWarning[];
+  readonly warnings: readonly HostWarning[];
   readonly atMs: number;
 }
 
@@ -49,8 +53,8 @@ export class EarlyWarningMonitor {
   readonly #peers = new Map<string, PeerWarnings>();
   #trends: readonly Finding[] = [];
   #findings: readonly Finding[] = [];
-  #warnings: readonly EarlyWarning[] = [];
-  #alerted = new Set<string>();
+  #warnings: readonly HostWarning[] = [];
+  #alerted = new Set<HostWarning['key']>();
   #checks = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -108,7 +112,10 @@ export class EarlyWarningMonitor {
 
   onGossip(from: string, topic: string, payload: unknown): void {
     if (topic !== WARNINGS_TOPIC || !Array.isArray(payload)) return;
-    this.#peers.set(from, { warnings: warningsIn(payload).slice(0, MAX_TEXTS), atMs: performance.now() });
+    this.#peers.set(from, {
+      warnings: hostWarningsIn(from, payload, 'EARLY_WARNING'),
+      atMs: performance.now(),
+    });
   }
 
   /** The early warnings of this node and of every node that has reported recently. */
@@ -122,8 +129,7 @@ export class EarlyWarningMonitor {
     const others = [...this.#peers].filter(
       ([name, { atMs }]) => members.has(name) && performance.now() - atMs < PEER_EXPIRY_MS,
     );
-    const all = [[this.#options.seen().self, { warnings: this.#warnings }] as const, ...others];
-    return statusWarnings(all.flatMap(([node, { warnings }]) => warnings.map((each) => ({ node, ...each }))));
+    return statusWarnings([...this.#warnings, ...others.flatMap(([, { warnings }]) => warnings)]);
   }
 
   families(): MetricFamily[] {
@@ -169,14 +175,11 @@ export class EarlyWarningMonitor {
       .filter(
         ([name, value]) => name.startsWith('#health') && name !== HEALTH && /^(red|yellow)$/.test(value),
       )
-      .map(([name, value]) => ({
-        key: name,
-        text: `${seen.self}: a health agent reports ${name}=${value}.`,
-      }));
+      .map(([name, value]) => healthAgentWarning(seen.self, name, value));
     const found = this.#findings.map((finding) => earlyWarning(seen.self, finding));
     const { diskError } = this.#measurements;
-    if (diskError !== undefined) found.unshift({ key: 'refusal', text: diskErrorText(seen.self, diskError) });
-    this.#warnings = [...found, ...agentWarnings].slice(0, MAX_TEXTS);
+    if (diskError !== undefined) found.unshift(diskErrorWarning(seen.self, diskError));
+    this.#warnings = [...found, ...agentWarnings].slice(0, MAX_HOST_WARNINGS);
     if (this.#warnings.length > 0 || before > 0) publish(WARNINGS_TOPIC, this.#warnings);
     // Health attributes raise attribute alerts, so only the findings need an alert here.
     for (const { key, text } of found)

@@ -1,9 +1,8 @@
-import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import { type HostWarning, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { Finding } from './measurements.ts';
 import type { Outlook } from './trend.ts';
 
 const HOUR_MS = 3_600_000;
-const MAX_CHARS = 300;
 /** Findings that concern the host itself, so that moving resources to another node helps. */
 const HOST_KINDS: ReadonlySet<Finding['kind']> = new Set(['write', 'late', 'memory', 'disk']);
 /** A node turns red at this fraction of the limit, or with this little time left. */
@@ -30,51 +29,35 @@ function warningText(node: string, { kind, subject, outlook }: Finding): string 
   return `${node}: ${texts[kind]}.`;
 }
 
-export interface EarlyWarning {
-  /** What is measured, such as `agent monitor of web`. It stays the same while the warning lasts. */
-  readonly key: string;
-  readonly text: string;
-  /** For a lossy link: the text to show instead if many nodes report the same key. */
-  readonly manyText?: string;
+/** @param key what is measured, such as `agent monitor of web`. It stays the same while the warning lasts. */
+function hostWarning(node: string, key: string, fact: string): HostWarning {
+  return statusWarning('EARLY_WARNING', fact, { nodes: [node], key });
 }
 
-export function earlyWarning(node: string, finding: Finding): EarlyWarning {
-  const warning = { key: `${finding.kind} ${finding.subject}`, text: warningText(node, finding) };
+export function earlyWarning(node: string, finding: Finding): HostWarning {
+  const warning = hostWarning(node, `${finding.kind} ${finding.subject}`, warningText(node, finding));
   return finding.kind === 'loss' ? { ...warning, manyText: warningText('Many nodes', finding) } : warning;
 }
 
+/** Returns the warning for a state directory that is not writable. */
+export function diskErrorWarning(node: string, problem: string): HostWarning {
+  const text = `${node}: cannot write to the state directory (${problem}). Free space on the disk or repair it.`;
+  return hostWarning(node, 'refusal', text);
+}
+
+export function healthAgentWarning(node: string, attribute: string, value: string): HostWarning {
+  return hostWarning(node, attribute, `${node}: a health agent reports ${attribute}=${value}.`);
+}
+
 /** Converts the warnings of all nodes for the status. Every node reports a voter's lossy link, so those are merged. */
-export function statusWarnings(all: readonly (EarlyWarning & { readonly node: string })[]): StatusWarning[] {
+export function statusWarnings(all: readonly HostWarning[]): StatusWarning[] {
   const groups = Map.groupBy(all, (each) => (each.manyText === undefined ? each : each.key));
   return [...groups.values()].flatMap((group) => {
-    const [first] = group;
-    if (first?.manyText === undefined || group.length <= MAX_LISTED_PEERS)
-      return group.map(({ node, key, text }) =>
-        statusWarning('EARLY_WARNING', text, { nodes: [node], key: `${node} ${key}` }),
-      );
-    return statusWarning('EARLY_WARNING', first.manyText, {
-      nodes: group.map(({ node }) => node),
-      key: first.key,
-    });
+    const { manyText, key = '' } = group[0] ?? {};
+    if (manyText !== undefined && group.length > MAX_LISTED_PEERS)
+      return statusWarning('EARLY_WARNING', manyText, { nodes: group.flatMap(({ nodes }) => nodes), key });
+    return group.map(({ manyText: _, ...each }) => ({ ...each, key: `${each.nodes[0]} ${key}` }));
   });
-}
-
-/** Validates a node's gossip. */
-export function warningsIn(payload: readonly unknown[]): EarlyWarning[] {
-  const keyed = (payload as (Partial<EarlyWarning> | null)[]).filter((each): each is EarlyWarning =>
-    [each?.key, each?.text, each?.manyText ?? ''].every((part) => typeof part === 'string'),
-  );
-  const bounded = (text: string) => text.slice(0, MAX_CHARS);
-  return keyed.map(({ key, text, manyText }) => ({
-    key: bounded(key),
-    text: bounded(text),
-    ...(manyText !== undefined && { manyText: bounded(manyText) }),
-  }));
-}
-
-/** Formats the warning for a state directory that is not writable. */
-export function diskErrorText(node: string, problem: string): string {
-  return `${node}: cannot write to the state directory (${problem}). Free space on the disk or repair it.`;
 }
 
 /** A health value for `node-health-strategy`, or null if there is no finding. */

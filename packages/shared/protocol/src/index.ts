@@ -22,6 +22,7 @@ export { fencingFailure } from './fencing-failure.ts';
 export * from './finding-catalogue.ts';
 export * from './framing.ts';
 export * from './history.ts';
+export * from './host-warning.ts';
 export * from './incident.ts';
 export * from './join-protocol.ts';
 export * from './join-token.ts';

@@ -1,12 +1,12 @@
+import { isDeepStrictEqual } from 'node:util';
 import { ErrorBoundaries } from '@holdfast/node';
 import type { Logger, LogRecord, StoreCondition } from '@holdfast/ports';
 import {
   type EventFields,
   type EventName,
-  findingRow,
+  hostWarningsIn,
   type StatusWarning,
   statusWarning,
-  type WarningCode,
 } from '@holdfast/protocol';
 
 /** Gossip topic on which a node publishes its faults. */
@@ -15,8 +15,6 @@ export const FAULTS_TOPIC = 'faults';
 /** Interval at which faults are published again, for nodes that have missed them. Milliseconds. */
 const REPEAT_MS = 10_000;
 const PEER_EXPIRY_MS = 3.5 * REPEAT_MS;
-const MAX_WARNINGS = 20;
-const MAX_CHARS = 600;
 
 /** The log events of parts that handle their own failure, with the names of those parts. */
 const FAILURE_EVENTS: ReadonlyMap<string, string> = new Map([
@@ -109,13 +107,13 @@ export class NodeFaults {
   }
 
   onAddressWarning(warning: StatusWarning | undefined): void {
-    if (warning?.text === this.#address?.text) return;
+    if (isDeepStrictEqual(warning, this.#address)) return;
     this.#address = warning;
     this.#publishSoon(0);
   }
 
   onCertificateWarning(warning: StatusWarning | undefined): void {
-    if (warning?.text === this.#certificate?.text) return;
+    if (isDeepStrictEqual(warning, this.#certificate)) return;
     this.#certificate = warning;
     if (warning) this.#logger.log({ level: 'warn', event: 'dashboard', message: warning.text, fields: {} });
     this.#publishSoon(0);
@@ -131,13 +129,7 @@ export class NodeFaults {
 
   onGossip(from: string, topic: string, payload: unknown): void {
     if (topic !== FAULTS_TOPIC || !Array.isArray(payload)) return;
-    const warnings = payload.slice(0, MAX_WARNINGS).flatMap((each: Partial<StatusWarning> | null) => {
-      if (!findingRow(String(each?.code))?.isOfHost || typeof each?.text !== 'string') return [];
-      const cause = typeof each.cause === 'string' ? { cause: each.cause.slice(0, MAX_CHARS) } : {};
-      const key = typeof each.key === 'string' ? { key: each.key.slice(0, MAX_CHARS) } : {};
-      const about = { nodes: [from], ...cause, ...key };
-      return [statusWarning(each.code as WarningCode, each.text.slice(0, MAX_CHARS), about)];
-    });
+    const warnings = hostWarningsIn(from, payload);
     this.#peers.set(from, { warnings, atMs: performance.now() });
     const exit = warnings.find(({ code }) => code === 'DAEMON_EXITED');
     if (!exit || !this.#channel?.recordsExitOf(from)) return;
