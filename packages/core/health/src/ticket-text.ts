@@ -1,9 +1,12 @@
-import type { ResourceReport, TicketReport } from '@holdfast/protocol';
+import { instantText, type ResourceReport, type TicketReport } from '@holdfast/protocol';
 import { listed } from './listed.ts';
 
-/** Describes the state of a ticket at this site, such as `revoked`. An expiry is given as an ISO timestamp. */
-export function ticketStateText({ granted, standby, expiresAtMs, lapsed, managedBy }: TicketReport): string {
-  const expiry = expiresAtMs === undefined ? '' : ` until ${new Date(expiresAtMs).toISOString()}`;
+/** Describes the state of a ticket at this site, such as `revoked`. */
+export function ticketStateText(
+  { granted, standby, expiresAtMs, lapsed, managedBy }: TicketReport,
+  timeText = instantText,
+): string {
+  const expiry = expiresAtMs === undefined ? '' : ` until ${timeText(expiresAtMs)}`;
   const lost = lapsed === 'expiry' ? 'expired' : lapsed === 'outage' ? 'revoked after an outage' : 'revoked';
   return [
     granted ? `granted${expiry}` : lost,

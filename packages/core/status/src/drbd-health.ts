@@ -16,6 +16,7 @@ import {
   statusWarning,
   type WarningCode,
   warningFields,
+  warningKey,
   warningsOf,
 } from '@holdfast/protocol';
 import type { StatusView } from './status-view.ts';
@@ -175,7 +176,9 @@ export function withOwnSuspensions(
     suspensionWarnings(id, name, options.name, drbdStateFromText(attributeOf(drbdStateAttribute(id)))),
   );
   if (own.length === 0) return status;
-  const others = warningsOf(status).filter(({ text }) => own.every((each) => each.text !== text));
+  const isOwn = (warning: StatusWarning) =>
+    warning.nodes.includes(options.name) && own.some((each) => warningKey(each) === warningKey(warning));
+  const others = warningsOf(status).filter((each) => !isOwn(each));
   return {
     ...status,
     resources: status.resources.map((each) => withSuspension(each, own)),

@@ -12,6 +12,7 @@ import { RUNNING_TWICE } from '@holdfast/operator-state';
 import { neverJoined } from '@holdfast/planning';
 import type { NodeModes } from '@holdfast/policy-engine';
 import {
+  instantText,
   type NodeReport,
   type ResourceReport,
   type StatusReport,
@@ -382,7 +383,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     const problem = context.oneWayPeers.problem(name, context.nowMs);
     if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });
   }
-  const timeOf = (sinceMs = nowMs) => new Date(wallMs - (nowMs - sinceMs)).toISOString();
+  const wallMsOf = (sinceMs = nowMs) => Math.floor(wallMs - (nowMs - sinceMs));
   const { leader = '', commitStalledSinceMs } = replica.consensus;
   const uncommittedSinceMs =
     commitStalledSinceMs ?? context.membership.progressOf(leader)?.uncommittedSinceMs;
@@ -390,9 +391,10 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     warn(
       'COMMITS_STALLED',
       `${replica.isLeader ? 'Nothing has been committed' : `The leader ${leader} has committed nothing`} ` +
-        `to the replicated log since ${timeOf(uncommittedSinceMs)}: ` +
+        `to the replicated log since ${instantText(wallMsOf(uncommittedSinceMs))}: ` +
         'too few voters can write to disk to form a majority, or entries do not reach them. No failover is possible, ' +
         'and the status of nodes and resources may be stale.',
+      { timesMs: [wallMsOf(uncommittedSinceMs)] },
     );
   for (const { name, status } of state.members.values()) {
     if (status !== 'admitted' && leadership?.admissions.flapping.isFlapping(name))
@@ -402,13 +404,14 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         { nodes: [name], advice: 'Check the host and its network.' },
       );
     const stall = stallOf(context, name);
-    if (stall && stall.cause !== 'disk') found.push(stalledLinkWarning(context, name, timeOf(stall.sinceMs)));
+    if (stall && stall.cause !== 'disk')
+      found.push(stalledLinkWarning(context, name, wallMsOf(stall.sinceMs)));
     if (stall?.cause !== 'disk') continue;
     warn(
       'DISK_STALLED',
-      `The disk of ${name} has not completed a write since ${timeOf(stall.sinceMs)}: ` +
+      `The disk of ${name} has not completed a write since ${instantText(wallMsOf(stall.sinceMs))}: ` +
         'resources on that node keep running, but no others are started there, and it cannot vote.',
-      { nodes: [name], advice: 'Check the disk.' },
+      { nodes: [name], advice: 'Check the disk.', timesMs: [wallMsOf(stall.sinceMs)] },
     );
   }
   for (const name of neverJoined(state).filter((each) => ![...state.removed.names].includes(each)))
@@ -426,10 +429,10 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   for (const { action, reason, atMs } of state.audits.records) {
     if (!action.startsWith(RUNNING_TWICE) || wallMs - atMs > TWICE_SHOWN_MS) continue;
     const instance = action.slice(RUNNING_TWICE.length + 1);
-    const what = `${instance} was active on more than one node at ${new Date(atMs).toISOString()}: ${reason}`;
+    const what = `${instance} was active on more than one node at ${instantText(atMs)}: ${reason}`;
     const about = { resources: [instance], key: `${instance} ${atMs}`, atMs };
     const advice = 'Make sure that only the cluster starts it, and then clean up the resource.';
-    warn('RAN_TWICE', `${what}.`, { ...about, advice });
+    warn('RAN_TWICE', `${what}.`, { ...about, advice, timesMs: [atMs] });
   }
   for (const { problem } of findSharedAddresses(state.configuration.configuration))
     warn('SHARED_ADDRESS', `${problem}.`);

@@ -2,7 +2,13 @@ import { isVotePresent, stallOf } from '@holdfast/cluster-state';
 import { countVoters, majoritySize } from '@holdfast/consensus';
 import { listed } from '@holdfast/health';
 import { FAILOVER_ALTERNATIVES, namedExclusive } from '@holdfast/model';
-import { type FenceReport, type Remedy, type StatusWarning, statusWarning } from '@holdfast/protocol';
+import {
+  type FenceReport,
+  instantText,
+  type Remedy,
+  type StatusWarning,
+  statusWarning,
+} from '@holdfast/protocol';
 import { availabilityShare } from './guarantees.ts';
 import type { StatusView } from './status-view.ts';
 import { claimText } from './witness-object-warnings.ts';
@@ -59,10 +65,16 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
       ),
     ];
   }
-  const since = sinceText(context);
+  const { sinceMs, fencesAtMs } = context.tie();
+  const since = sinceMs === undefined ? '' : ` since ${instantText(sinceMs)}`;
+  const timesMs = [sinceMs, fencesAtMs].flatMap((each) => (each === undefined ? [] : Math.floor(each)));
   const share = availabilityShare(context);
   const noQuorum = (fact: string, next?: Pick<StatusWarning, 'advice' | 'remedy'>) =>
-    statusWarning('NO_QUORUM', `${fact}${share ? NO_CONFIRMATION : ''}`, { nodes: missing, ...next });
+    statusWarning('NO_QUORUM', `${fact}${share ? NO_CONFIRMATION : ''}`, {
+      nodes: missing,
+      timesMs,
+      ...next,
+    });
   const action = resourceActionText(context);
   const isOverdue = context.nowMs - (consensus.leaderlessSinceMs ?? context.nowMs) >= RECOVERY_ADVICE_MS;
   const lastResort = (remedy: Remedy) => (isOverdue ? { remedy } : {});
@@ -163,12 +175,13 @@ function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[]
   const { replica, timing, nowMs, wallMs } = context;
   const lastsMs = nowMs - (replica.consensus.leaderlessSinceMs ?? nowMs);
   if (lastsMs < LEADERLESS_DETECTIONS * timing.detectionMs) return [];
+  const sinceMs = Math.floor(wallMs - lastsMs);
   return [
     statusWarning(
       'NO_LEADER',
-      `${votes} are present, but no leader has been elected since ${new Date(wallMs - lastsMs).toISOString()}: ` +
+      `${votes} are present, but no leader has been elected since ${instantText(sinceMs)}: ` +
         `${resourceActionText(context)}. A reachable node may have a stalled disk, or may reach only some of the others.`,
-      { advice: 'Run holdfast status on each node.' },
+      { advice: 'Run holdfast status on each node.', timesMs: [sinceMs] },
     ),
   ];
 }
@@ -184,12 +197,12 @@ export function pathWarnings({ replica, membership }: StatusView): StatusWarning
 }
 
 /** Returns the warning about a node with which the leader exchanges only small messages. */
-export function stalledLinkWarning({ options }: StatusView, name: string, since: string): StatusWarning {
+export function stalledLinkWarning({ options }: StatusView, name: string, sinceMs: number): StatusWarning {
   return statusWarning(
     'LINK_STALLED',
     `${name} answers heartbeats, but larger messages between it and ${options.name} have not got through since ` +
-      `${since}: resources on that node are left alone, and no others are started there. If one of them fails, only fencing the node recovers it.`,
-    { nodes: [name], advice: CHECK_MTU },
+      `${instantText(sinceMs)}: resources on that node are left alone, and no others are started there. If one of them fails, only fencing the node recovers it.`,
+    { nodes: [name], advice: CHECK_MTU, timesMs: [sinceMs] },
   );
 }
 
@@ -352,19 +365,13 @@ export function tieFencings({ tie, options, replica, fenceSetup }: StatusView): 
   ];
 }
 
-function sinceText({ tie }: StatusView): string {
-  const { sinceMs } = tie();
-  return sinceMs === undefined ? '' : ` since ${new Date(sinceMs).toISOString()}`;
-}
-
 /** Announces when the peer will be fenced, because the wait may last minutes in which nothing seems to happen. */
 function turnText({ tie, options, wallMs }: StatusView, name: string): string {
   const { fencesAtMs, holdsBack } = tie();
   if (holdsBack)
     return ` ${options.name} could not take over, so it fences ${name} only if that node is down.`;
   if (fencesAtMs === undefined || fencesAtMs <= wallMs) return '';
-  const at = new Date(fencesAtMs).toISOString();
-  return ` Unless ${name} responds first, ${options.name} will fence it at ${at}.`;
+  return ` Unless ${name} responds first, ${options.name} will fence it at ${instantText(fencesAtMs)}.`;
 }
 
 function resourceActionText(context: StatusView): string {

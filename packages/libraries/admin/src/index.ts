@@ -55,7 +55,7 @@ export { createDatabase } from './database/create-database.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';
 export { displayedDatabases } from './database/displayed-databases.ts';
-export { formatDatabase } from './database/format-database-status.ts';
+export { type DatabaseLine, describeDatabase, formatDatabase } from './database/format-database-status.ts';
 export { poolerInstructions } from './database/pooler-instructions.ts';
 export {
   type DatabaseView,

@@ -1,6 +1,6 @@
 import { type ErrorDetails, HoldfastError } from '@holdfast/model';
 import type { StatusReport } from './status-report.ts';
-import { type StatusWarning, warningsOf } from './status-warning.ts';
+import { nextStepOf, type StatusWarning, warningsOf } from './status-warning.ts';
 
 const CAUSES: readonly StatusWarning['code'][] = [
   'NO_QUORUM',
@@ -22,7 +22,7 @@ export function noLeaderError(status: StatusReport, details: ErrorDetails = {}):
   const causes = leaderlessCauses(status);
   if (causes.length === 0) return new HoldfastError('NO_LEADER', details);
   const diagnosis = causes.map(({ text, fact = text }) => fact).join(' ');
-  const remedies = causes.map(({ text, fact = text }) => text.slice(fact.length).trim()).filter(Boolean);
+  const remedies = causes.map(nextStepOf).filter(Boolean);
   const hint = remedies.join(' ') || 'check holdfast status';
   return new HoldfastError('NO_LEADER', { ...details, diagnosis, hint });
 }

@@ -24,6 +24,8 @@ export interface StatusWarning {
   readonly key?: string;
   /** Set if the warning only records a past event: its time in epoch milliseconds. An acknowledgement removes it. */
   readonly atMs?: number;
+  /** The times that `text` may state, in epoch milliseconds. A client can show them in local time instead. */
+  readonly timesMs?: readonly number[];
 }
 
 /** Identifies a warning across status reports. The nodes of one about a resource change as its instances move. */
@@ -52,13 +54,23 @@ export function proseOf(fact: string, { advice, remedy }: Pick<StatusWarning, 'a
   return [fact, advice, leadIn && `${leadIn}:`].filter(Boolean).join(' ');
 }
 
+/** Returns what a warning says after its fact: its advice, and its command with the lead-in. Empty if it has none. */
+export function nextStepOf(warning: Pick<StatusWarning, 'advice' | 'remedy'>): string {
+  return [proseOf('', warning), warning.remedy && commandOf(warning.remedy)].filter(Boolean).join(' ');
+}
+
+/** Returns a time as a warning states it. The warning must list the time in `timesMs`. */
+export function instantText(atMs: number): string {
+  return new Date(atMs).toISOString();
+}
+
 /** Builds a warning with the level of its code. */
 export function statusWarning(
   code: WarningCode,
   fact: string,
   about: Partial<Omit<StatusWarning, 'code' | 'level' | 'text' | 'fact'>> = {},
 ): StatusWarning {
-  const text = `${proseOf(fact, about)}${about.remedy ? ` ${commandOf(about.remedy)}` : ''}`;
+  const text = [fact, nextStepOf(about)].filter(Boolean).join(' ');
   const { level } = FINDINGS[code];
   return { code, level, nodes: [], resources: [], ...about, text, ...(text === fact ? {} : { fact }) };
 }

@@ -16,40 +16,90 @@ import type { DatabaseView } from './read-databases.ts';
 
 const UNITS = ['KB', 'MB', 'GB', 'TB'] as const;
 
-/** Formats a database's status: its instances, the nodes that are safe to lose, and data lost in promotions. */
+/** A sentence about a database. */
+export interface DatabaseLine {
+  readonly text: string;
+  /** `bad`: something is wrong. `alarm`: likewise, with one instance. */
+  readonly tone?: 'bad' | 'alarm';
+}
+
+/** The cells of an instance's row. */
+export interface InstanceRow {
+  readonly node: string;
+  readonly role: string;
+  readonly position: string | undefined;
+  readonly behind: string;
+  readonly notes: string;
+  readonly isPrimary: boolean;
+}
+
+/** What `db status` and the dashboard say about a database, before its layout. */
+export interface DatabaseDescription {
+  /** What a commit waits for, or the votes of a replica set. The text is empty if neither is known. */
+  readonly summary: DatabaseLine;
+  readonly instances: readonly InstanceRow[];
+  readonly lines: readonly DatabaseLine[];
+}
+
+/** Formats a database's status for a terminal. */
 export function formatDatabase(database: DatabaseView, nowMs: number, paint: Paint): string[] {
-  const { id, copies, record, replicaSet, unmonitored } = database;
-  const rows = copies.map((report) => rowOf(report, nowMs));
-  const safe = database.safeToLose;
-  const { count = 0, among = [] } = record?.acknowledgement ?? {};
-  const demand = database.blocked
-    ? paint.bad('commits are blocked until more replicas are healthy')
-    : record?.hasHadReplica === false && count === 0
-      ? paint.bad('one copy; commits do not wait until the first replica follows')
-      : syncRequirementText(count, among);
+  const { summary, instances, lines } = describeDatabase(database, nowMs);
+  const painted = ({ text, tone }: DatabaseLine) =>
+    tone === undefined ? text : paint.bad(tone === 'alarm' ? `! ${text}` : text);
+  const rows = instances.map(({ node, role, position = '-', behind, notes }) => [
+    node,
+    role,
+    position,
+    behind,
+    notes,
+  ]);
+  return [
+    `${paint.bold(database.id)}:${summary.text && ` ${painted(summary)}`}`,
+    ...[...formatTable(rows), ...lines.map(painted)].map((line) => `  ${line}`),
+  ];
+}
+
+/** Describes a database: its instances, the nodes that are safe to lose, and data lost in promotions. */
+export function describeDatabase(database: DatabaseView, nowMs: number): DatabaseDescription {
+  const { id, copies, record, replicaSet, unmonitored, safeToLose: safe } = database;
   const { obstacles } = rehearse(copies);
   const cramped = obstacles.filter(({ prevents }) => prevents === 'space');
-  const alarm = (node: string, text: string) => `  ${paint.bad(`! ${node}: ${text}`)}`;
-  return [
-    `${paint.bold(id)}:${record ? ` ${demand}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
-    ...formatTable(rows).map((line) => `  ${line}`),
-    ...(replicaSet?.problems ?? []).map((problem) => `  ${paint.bad(problem)}`),
+  const alarm = (node: string, text: string): DatabaseLine => ({ text: `${node}: ${text}`, tone: 'alarm' });
+  const plain = (texts: readonly string[]) => texts.map((text) => ({ text }));
+  const lines: DatabaseLine[] = [
+    ...(replicaSet?.problems ?? []).map((text) => ({ text, tone: 'bad' as const })),
     ...obstacles
       .filter((each) => !cramped.includes(each))
       .map((each) => alarm(each.node, obstacleText(each))),
     ...copies.flatMap((each) => replicaWarnings(each, copies).map((text) => alarm(each.node, text))),
-    ...(database.blocked ? [`  to continue on one disk: holdfast ${oneDiskCommand(id).join(' ')}`] : []),
-    ...(unmonitored
-      ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]
-      : []),
-    `  safe to lose: ${safe.length > 1 ? 'any one of ' : ''}${safe.join(', ') || paint.bad('none')}`,
-    ...copies.flatMap(({ lastBackupAtMs: atMs }) =>
-      atMs === undefined ? [] : `  last backup: ${formatAge(nowMs - atMs)} ago`,
-    ),
-    ...copies.flatMap(({ node, notes = [] }) => notes.map((each) => `  note: ${node}: ${each}`)),
-    ...cramped.map((each) => `  note: ${each.node}: ${obstacleText(each)}`),
-    ...(record?.promotions ?? []).map((note) => `  ${promotionText(note, copies, nowMs)}`),
+    ...plain([
+      ...(database.blocked ? [`to continue on one disk: holdfast ${oneDiskCommand(id).join(' ')}`] : []),
+      ...(unmonitored
+        ? [`in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]
+        : []),
+    ]),
+    safe.length === 0
+      ? { text: 'safe to lose: none', tone: 'bad' }
+      : { text: `safe to lose: ${safe.length > 1 ? 'any one of ' : ''}${safe.join(', ')}` },
+    ...plain([
+      ...copies.flatMap(({ lastBackupAtMs: atMs }) =>
+        atMs === undefined ? [] : `last backup: ${formatAge(nowMs - atMs)} ago`,
+      ),
+      ...copies.flatMap(({ node, notes = [] }) => notes.map((each) => `note: ${node}: ${each}`)),
+      ...cramped.map((each) => `note: ${each.node}: ${obstacleText(each)}`),
+      ...(record?.promotions ?? []).map((note) => promotionText(note, copies, nowMs)),
+    ]),
   ];
+  return { summary: summaryOf(database), instances: copies.map((each) => rowOf(each, nowMs)), lines };
+}
+
+function summaryOf({ record, replicaSet, blocked }: DatabaseView): DatabaseLine {
+  if (!record) return { text: replicaSet ? votesText(replicaSet) : '' };
+  const { count = 0, among = [] } = record.acknowledgement ?? {};
+  if (blocked) return { text: 'commits are blocked until more replicas are healthy', tone: 'bad' };
+  if (record.hasHadReplica === false && count === 0)
+    return { text: 'one copy; commits do not wait until the first replica follows', tone: 'bad' };
+  return { text: syncRequirementText(count, among) };
 }
 
 function syncRequirementText(count: number, among: readonly string[]): string {
@@ -62,7 +112,7 @@ function votesText({ name, voters, majority, available }: ReplicaSetState): stri
   return `replica set ${name}, ${available} of ${voters} voting members healthy, ${majority} needed`;
 }
 
-function rowOf(report: CopyReport, nowMs: number): string[] {
+function rowOf(report: CopyReport, nowMs: number): InstanceRow {
   const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs } = report;
   const delay = `${((lagMs ?? 0) / 1000).toFixed(1)} s behind`;
   const delayAlone = lagMs !== undefined ? delay : '';
@@ -77,13 +127,14 @@ function rowOf(report: CopyReport, nowMs: number): string[] {
     replicaProblem(report, atMs) ?? '',
     isStaleReport(report, nowMs) ? `last reported ${formatAge(nowMs - atMs)} ago` : '',
   ];
-  return [
+  return {
     node,
-    report.replicaSet?.state ?? role,
-    positionText(shown),
+    role: report.replicaSet?.state ?? role,
+    position: shown ? positionText(shown) : undefined,
     behind,
-    notes.filter((each) => each !== '').join('; '),
-  ];
+    notes: notes.filter((each) => each !== '').join('; '),
+    isPrimary: role === 'primary',
+  };
 }
 
 /** Formats a position for a table. Each UUID in a GTID set of MySQL is cut to its first part. */

@@ -17,6 +17,7 @@ import {
   ticketStateText,
 } from '@holdfast/health';
 import { formatAge } from '@holdfast/model';
+import { instantText } from '@holdfast/protocol';
 import { nodeNames } from './fold-nodes.ts';
 import { instancesOf } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
@@ -57,9 +58,11 @@ export function formatBrief(status: StatusReport, format: BriefFormat): string[]
 function formatTickets({ tickets = [], quorate }: StatusReport, { nowMs, width }: BriefFormat): string[] {
   // Without quorum the last known state of a ticket may be wrong.
   if (!quorate) return [];
-  const lines = tickets.slice(0, MAX_TICKETS).map((each) => `Ticket ${each.id}: ${ticketStateText(each)}`);
+  const lines = tickets
+    .slice(0, MAX_TICKETS)
+    .map((each) => `Ticket ${each.id}: ${ticketStateText(each, (atMs) => timeText(atMs, nowMs))}`);
   if (tickets.length > MAX_TICKETS) lines.push(`and ${tickets.length - MAX_TICKETS} more tickets`);
-  return lines.flatMap((line) => wrapText(withClockTimes(line, nowMs), width, '  '));
+  return lines.flatMap((line) => wrapText(line, width, '  '));
 }
 
 /** Formats the summary sentence at the top of the status. */
@@ -74,7 +77,7 @@ export function formatHeadline(
 }
 
 function formatProblem(problem: Problem, { paint, nowMs, width }: BriefFormat): string[] {
-  const { level, subjects, text, sinceMs, atMs, remedy, needsQuorum } = problem;
+  const { level, subjects, sinceMs, atMs, remedy, needsQuorum } = problem;
   const cause = explanationOf(problem);
   // A complete sentence ends with the lead-in to its command, so that the command can be copied from its own line.
   const isLedIn = subjects.length === 0 && remedy !== undefined;
@@ -86,7 +89,7 @@ function formatProblem(problem: Problem, { paint, nowMs, width }: BriefFormat): 
     timeMs === undefined
       ? ''
       : ` ${sinceMs === undefined ? 'at' : 'since'} ${clockTime(timeMs, nowMs)} (${formatAge(nowMs - timeMs)})`;
-  const sentence = `${subjects.length === 0 ? withClockTimes(proseOf(text, problem), nowMs) : sentenceOf(problem)}${when}`;
+  const sentence = `${subjects.length === 0 ? localProse(problem, nowMs) : sentenceOf(problem)}${when}`;
   const mark = level === 'critical' ? paint.bad('!') : level === 'warning' ? paint.warn('!') : '-';
   const [first = '', ...more] = wrapText(sentence, width - 2);
   return [
@@ -154,14 +157,18 @@ function formatRest(status: StatusReport, { paint, width }: BriefFormat): string
   ];
 }
 
-/** Replaces the ISO timestamps in a daemon's message with local times and ages. */
-function withClockTimes(text: string, nowMs: number): string {
-  return text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (instant) => {
-    const atMs = Date.parse(instant);
-    if (Number.isNaN(atMs)) return instant;
-    const distance = atMs > nowMs ? `in ${formatAge(atMs - nowMs)}` : formatAge(nowMs - atMs);
-    return `${clockTime(atMs, nowMs)} (${distance})`;
-  });
+/** Returns the sentences of a problem, with the times that its warning lists as local times. */
+function localProse(problem: Problem, nowMs: number): string {
+  return (problem.warning?.timesMs ?? []).reduce(
+    (text, atMs) => text.replaceAll(instantText(atMs), timeText(atMs, nowMs)),
+    proseOf(problem.text, problem),
+  );
+}
+
+/** Formats a local time with its distance from now. */
+function timeText(atMs: number, nowMs: number): string {
+  const distance = atMs > nowMs ? `in ${formatAge(atMs - nowMs)}` : formatAge(nowMs - atMs);
+  return `${clockTime(atMs, nowMs)} (${distance})`;
 }
 
 /** Formats a local time of day, with the date if it is 20 hours or more from now. */

@@ -18,7 +18,11 @@ describe('the brief status', () => {
   test('prints past and future timestamps in local time', () => {
     const at = (afterMs: number) => new Date(NOW_MS + afterMs).toISOString();
     const output = brief(
-      warningFields([statusWarning('EARLY_WARNING', `n1 waits since ${at(-5000)}, until ${at(34_000)}.`)]),
+      warningFields([
+        statusWarning('EARLY_WARNING', `n1 waits since ${at(-5000)}, until ${at(34_000)}.`, {
+          timesMs: [NOW_MS - 5000, NOW_MS + 34_000],
+        }),
+      ]),
     );
     expect(output.replace(/\s+/g, ' ')).toContain('since 14:09:55 (5 s), until 14:10:34 (in 34 s).');
   });
@@ -176,6 +180,7 @@ describe('the brief status', () => {
           'NO_QUORUM',
           `1 of 2 votes, no quorum since ${since}: this node keeps its resources running but starts no others ` +
             'until n2 rejoins or is fenced.',
+          { timesMs: [NOW_MS - 8000] },
         ),
         statusWarning('FENCING_UNCONFIRMED', 'n2 has not been fenced.', {
           remedy: { precondition: 'If you have verified that n2 is powered off', arguments: confirm },

@@ -98,11 +98,11 @@ function httpRequest(request: StoreRequest): HttpRequest {
 
 async function replyOf(response: Response, method: StoreRequest['method']): Promise<StoreReply> {
   if (response.ok) return { status: 'done', body: await response.text() };
-  const problem = await describeErrorResponse(response);
+  const body = await response.text();
   if (method === 'create' && response.status === 412) return { status: 'exists' };
   // A missing bucket is an error rather than a missing object, since nothing can be created in it.
-  const isMissing = method === 'get' && response.status === 404 && !problem.includes('NoSuchBucket');
-  return isMissing ? { status: 'missing' } : { status: 'failed', problem };
+  const isMissing = method === 'get' && response.status === 404 && !body.includes('NoSuchBucket');
+  return isMissing ? { status: 'missing' } : { status: 'failed', problem: describeError(response, body) };
 }
 
 function sender(store: string, { keyId, secret }: WitnessRequest['settings']): Send {
@@ -159,8 +159,7 @@ async function serverTimeIfSkewed(response: Response): Promise<string | undefine
   return new Date(atMs).toISOString().replace(/[:-]|\.\d{3}/g, '');
 }
 
-async function describeErrorResponse(response: Response): Promise<string> {
-  const text = await response.text();
+function describeError(response: Response, text: string): string {
   // S3 errors are XML documents, of which only the code and the message are useful.
   const [, code] = /<Code>([^<]*)</.exec(text) ?? [];
   const [, sentence] = /<Message>([^<]*)</.exec(text) ?? [];

@@ -83,10 +83,7 @@ export function ProblemLine({
   readonly problem: ProblemView | IncidentView;
   readonly isInPanel?: boolean;
 }) {
-  const { level, text, sinceMs, atMs, cause, help, deed: action } = problem;
-  // Only the command is to be copied, and not the condition before it.
-  const [, condition, command = help] =
-    /^(.+?:) (holdfast .*)$/.exec(help?.startsWith('holdfast ') ? '' : (help ?? '')) ?? [];
+  const { level, text, sinceMs, atMs, cause, condition, help: command, deed: action } = problem;
   const timeMs = sinceMs ?? atMs;
   return (
     <li class={level}>

@@ -1,18 +1,14 @@
 import {
+  type DatabaseLine,
   type DatabaseView,
   DisplayReader,
+  describeDatabase,
   describeStaleness,
   displayedDatabases,
-  formatDatabase,
-  paint,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { escapeControlCharactersDeep } from '@holdfast/model';
 import type { DatabaseDetails, DatabaseReading, Finding } from '../view/database-details.ts';
-
-/** Stands in for the colour red. No report can contain it, because control characters are escaped first. */
-const BAD_MARK = '\u0007';
-const MARKING_PAINT = { ...paint(false), bad: (text: string) => `${BAD_MARK}${text}` };
 
 /** Reads the replicated databases as `holdfast db status` does. It also works without quorum. */
 export async function databaseDetails(client: ControlClient, _input: undefined): Promise<DatabaseReading> {
@@ -25,27 +21,21 @@ export async function databaseDetails(client: ControlClient, _input: undefined):
   };
 }
 
-/** Takes the text of `db status` apart, so that the panel can neither omit a finding nor word it differently. */
 function viewDatabase(database: DatabaseView, nowMs: number): DatabaseDetails {
-  const { id, copies, record } = database;
-  const [heading = '', ...lines] = formatDatabase(
-    escapeControlCharactersDeep(database),
-    nowMs,
-    MARKING_PAINT,
-  );
+  const { summary, instances, lines } = describeDatabase(escapeControlCharactersDeep(database), nowMs);
   return {
-    id,
-    summary: findingOf(heading.slice(`${id}:`.length)),
-    instances: copies.map((report, at) => {
-      const [, role = report.role, position = '-', ...facts] = (lines[at] ?? '').trim().split(/ {2,}/);
-      const isPrimary = report.role === 'primary';
-      return { node: report.node, role, facts, isPrimary, ...(position === '-' ? {} : { position }) };
-    }),
-    findings: lines.slice(copies.length).map(findingOf),
-    hasProcedures: record !== undefined,
+    id: database.id,
+    summary: findingOf(summary),
+    instances: instances.map(({ position, behind, notes, ...instance }) => ({
+      ...instance,
+      facts: [behind, notes].filter((each) => each !== ''),
+      ...(position !== undefined && { position }),
+    })),
+    findings: lines.map(findingOf),
+    hasProcedures: database.record !== undefined,
   };
 }
 
-function findingOf(line: string): Finding {
-  return { text: line.replaceAll(BAD_MARK, '').trim().replace(/^! /, ''), isBad: line.includes(BAD_MARK) };
+function findingOf({ text, tone }: DatabaseLine): Finding {
+  return { text, isBad: tone !== undefined };
 }

@@ -41,6 +41,8 @@ export interface ProblemView {
   readonly sinceMs?: number;
   readonly atMs?: number;
   readonly cause?: string;
+  /** What to do or to check before `help` is run. It must be shown with that command. */
+  readonly condition?: string;
   /** A suggested command that addresses the problem. */
   readonly help?: string;
   /** The dashboard action equivalent to `help`, if there is one. */

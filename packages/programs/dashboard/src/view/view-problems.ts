@@ -6,6 +6,7 @@ import {
   warningsOf,
 } from '@holdfast/client';
 import {
+  commandOf,
   explanationOf,
   isCoveredBy,
   nodeProblems,
@@ -32,7 +33,8 @@ export function viewProblems(problems: readonly Problem[], status: StatusReport)
       ...(sinceMs === undefined ? {} : { sinceMs }),
       ...(atMs === undefined ? {} : { atMs }),
       ...(cause === undefined ? {} : { cause }),
-      ...nextStep(help, problem.needsQuorum ? undefined : remedy, status),
+      ...viewHelp(help, remedy),
+      ...viewAction(problem.needsQuorum ? undefined : remedy, status),
       ...viewRunbook(problem.code),
       ...(reportedBy ? { reportedBy } : {}),
     };
@@ -61,7 +63,8 @@ export function viewIncidents(status: StatusReport): IncidentView[] {
       text: summary,
       sinceMs,
       ...(cause === null ? {} : { cause }),
-      ...nextStep(help ?? undefined, remedy, status),
+      ...viewHelp(help ?? undefined, remedy),
+      ...viewAction(remedy, status),
       ...viewRunbook(code),
       ...(code === 'FENCING_FAILED' ? { reportedBy: 'fencing' } : {}),
     }));
@@ -73,23 +76,25 @@ export function viewRunbook(code: FindingCode): Pick<ProblemView, 'runbook'> {
   return page === undefined ? {} : { runbook: `/manual/${page}` };
 }
 
+/** Separates the command of a remedy from the words before it, because only the command is to be copied. */
+function viewHelp(help = '', remedy: Remedy | undefined): Pick<ProblemView, 'condition' | 'help'> {
+  const command = remedy && help.endsWith(commandOf(remedy)) ? commandOf(remedy) : '';
+  const condition = help.slice(0, help.length - command.length).trim();
+  return { ...(condition && { condition }), ...(command && { help: command }) };
+}
+
 /**
  * A remedy with a precondition gets no button, because the operator must check something first. The confirmation of a
  * lost node is the exception: its form asks for that check.
  */
-function nextStep(
-  help: string | undefined,
-  remedy: Remedy | undefined,
-  status: StatusReport,
-): Pick<ProblemView, 'help' | 'deed'> {
+function viewAction(remedy: Remedy | undefined, status: StatusReport): Pick<ProblemView, 'deed'> {
   const action = remedy && actionForArguments(remedy.arguments);
   // An incident keeps its remedy for a while after the node has been fenced, and when the quorum is lost.
   const isOffered =
     action?.kind === 'confirm'
       ? status.nodes.some((node) => node.name === action.name && awaitsConfirmation(node, status))
       : remedy?.precondition === undefined;
-  const deed = isOffered ? action : undefined;
-  return { ...(help !== undefined && { help }), ...(deed && { deed }) };
+  return isOffered && action ? { deed: action } : {};
 }
 
 /** Returns whether the status suggests `node confirm` for a node. Without quorum, only a tie of two can be ended so. */

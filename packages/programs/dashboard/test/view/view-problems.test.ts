@@ -43,6 +43,22 @@ describe('incidents and problems', () => {
     ]);
   });
 
+  it('keep the command apart from the advice and the precondition, however those are worded', () => {
+    const remedy = {
+      precondition: 'If holdfast says: holdfast is off',
+      arguments: ['node', 'drain', '--clear'],
+    };
+    const condition = `Check n2. ${remedy.precondition}:`;
+    const incidents = [
+      incident({ help: `${condition} holdfast node drain --clear`, remedy }),
+      incident({ help: 'Check n2.' }),
+    ];
+    expect(view({ incidents }).incidents.map((each) => [each.condition, each.help])).toEqual([
+      [condition, 'holdfast node drain --clear'],
+      ['Check n2.', undefined],
+    ]);
+  });
+
   it('show nothing as well without quorum', () => {
     const { resources, problems, fencing, members } = view({
       quorate: false,
