@@ -2,6 +2,7 @@
 
 export { commandOf, proseOf } from '@holdfast/protocol';
 export { assess, isUnheard, levelOf, type NodeHealth, problemsOf } from './assess.ts';
+export { assessDatabase, unmonitoredNodes } from './assess-database.ts';
 export { degradedInstances } from './degraded-instances.ts';
 export { describeFailed, retryAfter } from './describe-failure.ts';
 export { withPlainFencingReasons } from './fencing-reasons.ts';

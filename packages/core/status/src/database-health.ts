@@ -1,18 +1,15 @@
 import type { ReportRegistry } from '@holdfast/cluster-state';
+import { assessDatabase } from '@holdfast/health';
 import {
   acceptedLoss,
-  blocksCommits,
   type CopyReport,
   choiceWithoutPrimary,
-  isUnreadableRecord,
   lastingObstacles,
   obstacleText,
   oneDiskCommand,
   privateAttribute,
   replicaProblem,
   replicaReportFromText,
-  replicaSetState,
-  replicationRecordFromText,
   replicationRecordName,
   replicaWarnings,
   resourceValues,
@@ -40,7 +37,7 @@ export interface DatabaseHealth {
 const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
 const ONE_COPY = 'it has one copy, and commits do not wait until its first replica follows';
 
-/** Derives the state of the databases from their agents' replication records and reports (rule 23). */
+/** Derives warnings and failover risks from the state of each database (rule 23). */
 export function databaseHealth(
   { replica, maintenanceScope, wallMs }: StatusView,
   registry: Pick<ReportRegistry, 'current'>,
@@ -65,29 +62,35 @@ export function databaseHealth(
     if (known.every((each) => each.resource !== resource))
       losses.set(node, [...known, { resource, unpromoted: true, reason, ...how }]);
   };
-  for (const { id, maintenance: isPartly, copies = [] } of resources) {
-    // The resource counts as in maintenance if any one of its nodes is.
-    const maintenance = isPartly && copies.every(({ unmanaged }) => unmanaged);
+  for (const resource of resources) {
+    const { id } = resource;
     const name = replicationRecordName(id);
-    const reports = instanceReportsOf(state, registry, id);
-    // No monitor runs in maintenance, so reports age without any fault. Passing time 0 keeps the last ones in use.
-    const replicaSet = replicaSetState(reports, isPartly ? 0 : wallMs);
+    const parameter = (each: string) => resourceValues(state.configuration.configuration, 'params')(id, each);
+    const database = assessDatabase({
+      recordText: facts.option(name),
+      reportTexts: reportTextsOf(state, registry, id),
+      resources: [resource],
+      parameter,
+      // Only admitted nodes have reports here.
+      isOnline: () => true,
+      isNodeInMaintenance: (node) => maintenanceScope.coversNode(node),
+      nowMs: wallMs,
+    });
+    if (!database) continue;
+    const { record, reports, replicaSet } = database;
     for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
-    const text = facts.option(name);
-    const record = text === undefined ? undefined : replicationRecordFromText(text);
-    if (isUnreadableRecord(text)) {
+    if (database.isRecordMalformed) {
       const problem = `the cluster option ${name} is malformed, so no replica can be promoted`;
       warn(id, `${problem}. Correct it with crm_attribute`);
       for (const { node, role } of reports) if (role === 'primary') addLoss(node, id, problem);
     }
-    for (const [node] of reportTextsOf(state, registry, id))
-      if (!reports.some((each) => each.node === node))
-        warn(id, `its state is unknown, because the attribute ${name} is malformed`, node);
+    for (const node of database.malformed)
+      warn(id, `its state is unknown, because the attribute ${name} is malformed`, node);
     const obstacles = lastingObstacles(reports);
     for (const report of reports) {
       const found = obstacles.filter(({ node }) => node === report.node).map(obstacleText);
       const problem = [replicaProblem(report, wallMs) ?? [], found].flat().join('; ').replace(/\.$/, '');
-      const isMonitored = !maintenance && !maintenanceScope.coversNode(report.node);
+      const isMonitored = !database.unmonitored.includes(report.node);
       // A drain waits for the end of `DATABASE_DEGRADED`, but not of `REPLICA_WARNING`.
       const isRelied = problem !== '' && !report.neverPromoted;
       const minor = [...(isRelied || problem === '' ? [] : [problem]), ...replicaWarnings(report, reports)];
@@ -95,18 +98,12 @@ export function databaseHealth(
       else if (isRelied && isMonitored) warn(id, problem, report.node);
       else if (minor.length > 0 && isMonitored) warn(id, minor.join('; '), report.node, 'REPLICA_WARNING');
     }
-    if (maintenance) continue;
+    if (database.isInMaintenance) continue;
     if (replicaSet?.hasPrimary === false) withoutPrimary.add(id);
     for (const problem of replicaSet?.problems ?? []) warn(id, problem);
     if (!record) continue;
-    const parameterOf = resourceValues(state.configuration.configuration, 'params');
-    const parameter = (each: string) => parameterOf(id, each);
     const loss = acceptedLoss(parameter('synchronous'), parameter('maximum_lag_on_failover'));
-    // Skip replicas in maintenance. They are not monitored, so the server may be down and no position is reported.
-    const monitored = reports.filter(
-      ({ node }) => node === record.primary || !maintenanceScope.coversNode(node),
-    );
-    const choice = choiceWithoutPrimary(record, monitored, wallMs, loss);
+    const choice = choiceWithoutPrimary(record, database.reliable, wallMs, loss);
     const why = choice?.kind === 'refused' ? choice.why : undefined;
     if (why === 'never-promoted' || (why === 'stalled' && obstacles.length > 0))
       addLoss(record.primary, id, 'no replica could be promoted');
@@ -119,15 +116,13 @@ export function databaseHealth(
     }
     if (record.hasHadReplica === false && (parameter('synchronous') || 'strict') === 'strict')
       warn(id, ONE_COPY);
-    if (blocksCommits(parameter, record, reports, wallMs)) {
+    if (database.isBlocked) {
       const remedy = { purpose: 'To continue on one disk, run', arguments: oneDiskCommand(id) };
       warnings.push(
         statusWarning('DATABASE_DEGRADED', `Database ${id}: ${TOO_FEW}.`, { resources: [id], remedy }),
       );
     }
-    for (const { node } of reports)
-      if (blocksCommits(parameter, record, monitored, wallMs, [node]))
-        addLoss(node, id, TOO_FEW, { blocksWrites: true });
+    for (const node of database.neededForCommits) addLoss(node, id, TOO_FEW, { blocksWrites: true });
   }
   return { warnings, losses, withoutPrimary };
 }

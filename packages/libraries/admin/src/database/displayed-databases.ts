@@ -1,6 +1,6 @@
 import type { ControlClient } from '@holdfast/client';
 import type { DisplayReader } from '../reading/display-reader.ts';
-import { type DatabaseView, readDatabases, withForecast, withMaintenance } from './read-databases.ts';
+import { type DatabaseView, readDatabases, withForecast } from './read-databases.ts';
 
 /**
  * Reads the databases as `db status` and the dashboard show them. Returns undefined if the cluster does not give out
@@ -13,10 +13,8 @@ export async function displayedDatabases(
 ): Promise<DatabaseView[] | undefined> {
   const [state, status] = await Promise.all([reader.state(), client.status()]);
   if (!state) return undefined;
-  return readDatabases(state, nowMs).map((each) =>
+  return readDatabases(state, nowMs, status).map((each) =>
     // Old reports prove nothing about the replicas, and without a leader none of them would be promoted.
-    reader.staleness
-      ? { ...each, safeToLose: [] }
-      : withForecast(withMaintenance(each, status, nowMs), status),
+    reader.staleness ? { ...each, safeToLose: [] } : withForecast(each, status),
   );
 }

@@ -1,19 +1,15 @@
 import type { LossForecast, StatusReport } from '@holdfast/client';
+import { assessDatabase, unmonitoredNodes } from '@holdfast/health';
 import {
   type AttributeBlock,
-  blocksCommits,
   type ClusterInformation,
   type CopyReport,
   primitivesOf,
   privateAttribute,
   type ReplicaSetState,
   type ReplicationRecord,
-  replicaReportFromText,
-  replicaSetState,
-  replicationRecordFromText,
   replicationRecordName,
   resourceValues,
-  safeToLose,
 } from '@holdfast/model';
 import { reportsOf } from '../status/resource-state.ts';
 
@@ -34,35 +30,56 @@ export interface DatabaseView {
   readonly unmonitored?: readonly string[];
 }
 
-/** Returns all replicated databases for which an agent has published state. */
-export function readDatabases(information: ClusterInformation, nowMs: number): DatabaseView[] {
-  const { configuration, status } = information;
-  return configuration.resources.flatMap(primitivesOf).flatMap(({ id }) => {
+/**
+ * Returns all replicated databases for which an agent has published state.
+ * @param status says what is in maintenance; without it, every instance counts as monitored
+ */
+export function readDatabases(
+  information: ClusterInformation,
+  nowMs: number,
+  status?: StatusReport,
+): DatabaseView[] {
+  const { configuration } = information;
+  return configuration.resources.flatMap(primitivesOf).flatMap(({ id }): DatabaseView | [] => {
     const name = replicationRecordName(id);
-    const text = valueIn(configuration.options, name);
-    const record = text === undefined ? undefined : replicationRecordFromText(text);
-    const reports = status.nodes.flatMap((node) => {
-      const report = valueIn(node.transientAttributes, privateAttribute(name));
-      return (report !== undefined && replicaReportFromText(node.name, report)) || [];
+    const resources = status ? reportsOf(status, id) : [];
+    const isNodeInMaintenance = (node: string) =>
+      status?.nodes.some((each) => each.name === node && each.maintenance) === true;
+    const database = assessDatabase({
+      recordText: valueIn(configuration.options, name),
+      reportTexts: information.status.nodes.flatMap((node) => {
+        const text = valueIn(node.transientAttributes, privateAttribute(name));
+        return text === undefined ? [] : [[node.name, text] as const];
+      }),
+      resources,
+      parameter: parametersOf(information, id),
+      isOnline: (node) => isOnline(information, node),
+      isNodeInMaintenance,
+      nowMs,
     });
-    const online = reports.filter(({ node }) => isOnline(information, node));
-    const replicaSet = replicaSetState(online, nowMs);
-    if (replicaSet) return { id, copies: online, safeToLose: replicaSet.safeToLose, replicaSet };
-    if (reports.length > 0 || record) {
-      const safe = safeToLose(record, reports, nowMs).filter(
-        (node) => !blocksCommits(parametersOf(information, id), record, online, nowMs, [node]),
-      );
-      const blocked = blocksCommits(parametersOf(information, id), record, online, nowMs);
-      return {
-        id,
-        copies: reports,
-        safeToLose: safe,
-        ...(record ? { record } : {}),
-        ...(blocked ? { blocked } : {}),
-      };
+    if (!database || (database.reports.length === 0 && !database.record)) {
+      const view = databaseOfPgsql(information, id);
+      return view
+        ? withUnmonitored(view, unmonitoredNodes(view.copies, { resources, isNodeInMaintenance }))
+        : [];
     }
-    return databaseOfPgsql(information, id) ?? [];
+    const { record, reports, replicaSet, safeToLose, isBlocked, unmonitored } = database;
+    const online = reports.filter(({ node }) => isOnline(information, node));
+    const view = replicaSet
+      ? { id, copies: online, safeToLose, replicaSet }
+      : {
+          id,
+          copies: reports,
+          safeToLose,
+          ...(record && { record }),
+          ...(isBlocked && { blocked: isBlocked }),
+        };
+    return withUnmonitored(view, unmonitored);
   });
+}
+
+function withUnmonitored(database: DatabaseView, unmonitored: readonly string[]): DatabaseView {
+  return unmonitored.length === 0 ? database : { ...database, unmonitored };
 }
 
 /** Returns a function that looks up a resource's parameters by name. */
@@ -97,21 +114,6 @@ export function withForecast(
     return loss.quorum && !stops;
   };
   return { ...database, safeToLose: database.safeToLose.filter(isSafe) };
-}
-
-/** Marks the instances that are in maintenance, and recomputes `safeToLose` without relying on them. */
-export function withMaintenance(database: DatabaseView, status: StatusReport, nowMs: number): DatabaseView {
-  const { id, record, copies } = database;
-  // A resource counts as in maintenance if any one of its nodes is.
-  const isAll = reportsOf(status, id).some(
-    (each) => each.maintenance && (each.copies ?? []).every(({ unmanaged }) => unmanaged),
-  );
-  const unmonitored = copies
-    .map(({ node }) => node)
-    .filter((node) => isAll || status.nodes.some(({ name, maintenance }) => name === node && maintenance));
-  if (unmonitored.length === 0) return database;
-  const safe = record ? safeToLose(record, copies, nowMs, unmonitored) : database.safeToLose;
-  return { ...database, unmonitored, safeToLose: safe.filter((node) => database.safeToLose.includes(node)) };
 }
 
 /** Returns the value of an attribute from blocks that have no rules. */
