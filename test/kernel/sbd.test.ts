@@ -38,7 +38,7 @@ async function prepare(): Promise<void> {
   await loadConfiguration(CONFIGURATION);
   const check = async () => (await tryRun('node1', 'holdfast cluster check')).output;
   await waitFor('cluster check reports that node2 lacks sbd', async () =>
-    /^PROBLEM .*node2 cannot reach fence-disk: sbd is not running/m.test(await check()),
+    /^PROBLEM .*node2 cannot reach fence device fence-disk: sbd is not running/m.test(await check()),
   );
   await run('node2', START_SBD);
   await run('node1', 'holdfast resource cleanup fence-disk');

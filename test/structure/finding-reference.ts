@@ -1,4 +1,5 @@
-import { FINDINGS, type FindingRow } from '@holdfast/protocol';
+import { CHECK_SUBJECTS, FINDINGS, type FindingRow } from '@holdfast/protocol';
+import { checkLevel } from '../../packages/programs/cli/src/cluster/finding.ts';
 
 type Row = FindingRow & { readonly code: string };
 
@@ -22,6 +23,25 @@ const TABLES: Readonly<Record<string, () => string[]>> = {
     table(
       ['code', 'level', 'meaning', 'remedy'],
       from('assessment', 'incident').map((row) => [name(row), row.level, row.meaning, remedy(row)]),
+    ),
+  checks: () =>
+    table(
+      ['code', 'subject', 'level', 'meaning', 'remedy'],
+      from('check').map((row) => [
+        name(row),
+        `\`${row.checkSubject}\``,
+        checkLevel(row.level),
+        row.meaning,
+        remedy(row),
+      ]),
+    ),
+  subjects: () =>
+    table(
+      ['subject', 'codes'],
+      CHECK_SUBJECTS.flatMap((subject) => {
+        const rows = ROWS.filter((row) => row.checkSubject === subject && row.source !== 'check');
+        return rows.length === 0 ? [] : [[`\`${subject}\``, rows.map(name).join(', ')]];
+      }),
     ),
   delays: () =>
     table(

@@ -320,7 +320,7 @@ export function testTwoMachines(setup: string, takes: (event: string) => boolean
         expect(documented).toContain(`${idle.name} cannot reach fence device far`);
         expect(documented).not.toContain('can survive the failure of any');
         expect(await runner.holdfast('cluster check').catch(String)).toContain(
-          `${idle.name} cannot reach far: exit code 1: no route to the fence device`,
+          `${idle.name} cannot reach fence device far: exit code 1: no route to the fence device`,
         );
         await runner.holdfast('configure delete near far');
         expect(cluster.power.executed).toEqual([]);

@@ -238,14 +238,20 @@ function isLeftDown({ managed, maintenance, nodes }: ResourceReport): boolean {
 
 /** Reports nodes that cannot reach a fence device that they may need. The forecast shows the risk. */
 function unreachedDevices(status: StatusReport): Problem[] {
-  return (status.fencing.unreached ?? []).map(({ member, device, problem }) => ({
-    code: 'DEVICE_UNREACHABLE',
-    level: mayMissPoisonPill(status, { member, device }) ? 'warning' : 'note',
-    subjects: [member],
-    text: `cannot reach fence device ${device}`,
-    cause: problem,
-    ...command('resource', 'cleanup', device),
-  }));
+  return (status.fencing.unreached ?? []).map(({ member, device, problem }) => {
+    const isUnsafe = mayMissPoisonPill(status, { member, device });
+    return {
+      code: 'DEVICE_UNREACHABLE',
+      level: isUnsafe ? 'warning' : 'note',
+      subjects: [member],
+      text: `cannot reach fence device ${device}`,
+      cause: problem,
+      advice: isUnsafe
+        ? 'On that node, check the disks and run "systemctl enable --now holdfast-sbd".'
+        : 'Check the network path to the device, or ban it from that node with a location constraint.',
+      ...command('resource', 'cleanup', device),
+    };
+  });
 }
 
 /** Reports resources left running on a node whose daemon is stopped. Nothing confirms that they still run. */

@@ -1,12 +1,31 @@
-/** The catalogue of findings: every code of a status warning, a problem or an incident. */
+/** The catalogue of findings: every code of a status warning, a problem or an incident, and of `cluster check`. */
 
 /** `critical`: an outage. `warning`: an operator should investigate. `note`: advice, nothing is wrong now. */
 export type WarningLevel = 'critical' | 'warning' | 'note';
 
+/** The subjects of `cluster check`, in the order of its output. Scripts read them with `--json`. */
+export const CHECK_SUBJECTS = [
+  'members',
+  'links',
+  'versions',
+  'clocks',
+  'timing',
+  'selinux',
+  'agents',
+  'takeover',
+  'secrets',
+  'fencing',
+  'watchdog',
+  'alerts',
+  'tls',
+] as const;
+
+export type CheckSubject = (typeof CHECK_SUBJECTS)[number];
+
 /** What is known about a code. The manual's tables are generated from these rows, so the sentences are Markdown. */
 export interface FindingRow {
   /** The first stage that can report the code. Each stage reads the results of those before it. */
-  readonly source: 'status' | 'assessment' | 'incident';
+  readonly source: 'status' | 'assessment' | 'incident' | 'check';
   /** Fixed for a status warning and an incident. Otherwise it is the usual level, and `meaning` has the exceptions. */
   readonly level: WarningLevel;
   /**
@@ -23,6 +42,10 @@ export interface FindingRow {
   readonly runbook?: string;
   /** Set if a daemon finds it on its own host, and publishes it to the other nodes. */
   readonly isOfHost?: true;
+  /** The subject under which `cluster check` prints the code. Absent if it does not concern the infrastructure. */
+  readonly checkSubject?: CheckSubject;
+  /** Set if `cluster check` has a fresher or more exact test of its own, whose result replaces that of the status. */
+  readonly isRetested?: true;
 }
 
 export const FINDINGS = {
@@ -34,6 +57,7 @@ export const FINDINGS = {
     about: 'missing voters',
     remedy: 'Start the missing nodes, or repair the links to them.',
     runbook: 'runbooks/no-quorum.md',
+    checkSubject: 'members',
   },
   NO_LEADER: {
     source: 'status',
@@ -41,6 +65,7 @@ export const FINDINGS = {
     meaning: 'Despite enough votes, no leader has been elected for a long time.',
     remedy: 'Run `holdfast status` on each node.',
     runbook: 'runbooks/no-quorum.md',
+    checkSubject: 'members',
   },
   NODE_LOST: {
     source: 'status',
@@ -49,6 +74,7 @@ export const FINDINGS = {
     about: 'node',
     remedy: 'Repair the fencing, or confirm that the node is powered off.',
     runbook: 'runbooks/node-cannot-be-fenced.md',
+    checkSubject: 'members',
   },
   MIGRATION_PENDING: {
     source: 'status',
@@ -120,6 +146,8 @@ export const FINDINGS = {
     meaning: 'One of two voters has never been fenced.',
     about: 'node',
     remedy: 'Fence the node while it runs no resources.',
+    checkSubject: 'fencing',
+    isRetested: true,
   },
   POWER_ON_FAILED: {
     source: 'status',
@@ -136,12 +164,14 @@ export const FINDINGS = {
       'Exclusive resources are not recovered from a lost node, because fencing is missing or disabled.',
     about: 'nodes without a watchdog, if others have one',
     remedy: 'Add or enable a fence device, or use watchdogs.',
+    checkSubject: 'fencing',
   },
   UNSAFE_RECOVERY: {
     source: 'status',
     level: 'warning',
     meaning: '`unsafe-recovery` is set. Without fencing, resources may run twice.',
     remedy: 'Configure fencing, and turn `unsafe-recovery` off.',
+    checkSubject: 'fencing',
   },
   WITNESS_OBJECT_UNUSABLE: {
     source: 'status',
@@ -187,6 +217,7 @@ export const FINDINGS = {
     meaning: '[Only heartbeats](../host-faults.md#a-link-that-passes-only-heartbeats) get through.',
     about: 'node',
     remedy: 'Check that the MTU is the same along the whole path.',
+    checkSubject: 'links',
   },
   DISK_FULL: {
     source: 'status',
@@ -240,6 +271,7 @@ export const FINDINGS = {
     meaning: 'Nodes reach the leader, but not each other.',
     about: 'nodes',
     remedy: 'Check the network between those nodes.',
+    checkSubject: 'links',
   },
   ADDRESS_OUTDATED: {
     source: 'status',
@@ -250,6 +282,8 @@ export const FINDINGS = {
     remedy: 'Correct `links`, or run `holdfast node address`.',
     runbook: 'runbooks/renumber-host.md',
     isOfHost: true,
+    checkSubject: 'links',
+    isRetested: true,
   },
   TIMING_DIFFERS: {
     source: 'status',
@@ -257,6 +291,8 @@ export const FINDINGS = {
     meaning: 'The detection timeouts differ.',
     about: 'nodes',
     remedy: 'Choose one with `holdfast cluster timing`.',
+    checkSubject: 'timing',
+    isRetested: true,
   },
   CLOCK_SKEW: {
     source: 'status',
@@ -265,6 +301,8 @@ export const FINDINGS = {
     meaning: 'A [wall clock](../safety.md#what-a-wrong-clock-can-cause) is wrong.',
     about: 'node',
     remedy: 'Run chrony or systemd-timesyncd on every node.',
+    checkSubject: 'clocks',
+    isRetested: true,
   },
   REPEATED_RESETS: {
     source: 'status',
@@ -302,6 +340,8 @@ export const FINDINGS = {
       'The configuration does not say what a fence device cuts off, or which resources a fabric device releases.',
     about: 'resource',
     remedy: 'Add the setting that the warning names.',
+    checkSubject: 'fencing',
+    isRetested: true,
   },
   SHARED_ADDRESS: {
     source: 'status',
@@ -331,6 +371,8 @@ export const FINDINGS = {
     about: 'resources, nodes',
     remedy: 'Repair the agent, or install its previous version.',
     runbook: 'troubleshooting.md#an-agent-cannot-run',
+    checkSubject: 'agents',
+    isRetested: true,
   },
   STOP_FENCING_USED: {
     source: 'status',
@@ -362,6 +404,8 @@ export const FINDINGS = {
     about: 'node',
     remedy: 'Change the unit as the warning says.',
     isOfHost: true,
+    checkSubject: 'agents',
+    isRetested: true,
   },
   NODE_NOT_READY: {
     source: 'status',
@@ -370,6 +414,8 @@ export const FINDINGS = {
     meaning: 'A node [could not take over](readiness.md) a resource.',
     about: 'resources, node',
     remedy: 'Read the reasons in `holdfast cluster check`.',
+    checkSubject: 'takeover',
+    isRetested: true,
   },
   FILES_DIFFER: {
     source: 'status',
@@ -378,6 +424,8 @@ export const FINDINGS = {
     meaning: 'A node has [newer files](readiness.md#equal-files) for a resource than the active node.',
     about: 'resources, node',
     remedy: 'Make the files equal on all nodes.',
+    checkSubject: 'takeover',
+    isRetested: true,
   },
   DATABASE_DEGRADED: {
     source: 'status',
@@ -500,6 +548,7 @@ export const FINDINGS = {
     about: 'node',
     remedy: 'Replace the certificate on that node.',
     isOfHost: true,
+    checkSubject: 'tls',
   },
   ALERT_UNDELIVERED: {
     source: 'status',
@@ -604,6 +653,7 @@ export const FINDINGS = {
     level: 'note',
     meaning: 'A node cannot reach a fence device. It is a warning if the node could miss a poison pill.',
     remedy: 'Check the path to the device, and clean it up.',
+    checkSubject: 'fencing',
   },
   NODE_DOWN: {
     source: 'assessment',
@@ -613,6 +663,7 @@ export const FINDINGS = {
     remedy:
       'On that node, check the daemon (`systemctl status holdfastd`) or start it (`systemctl start holdfastd`).',
     runbook: 'troubleshooting.md#a-node-is-down',
+    checkSubject: 'members',
   },
   NODE_NOT_UNFENCED: {
     source: 'assessment',
@@ -638,6 +689,8 @@ export const FINDINGS = {
     delay: 'warning',
     meaning: 'A node is unreachable on a link.',
     remedy: 'Check the cable, the address and the firewall.',
+    checkSubject: 'links',
+    isRetested: true,
   },
   FORCED_RECOVERY: {
     source: 'assessment',
@@ -652,6 +705,7 @@ export const FINDINGS = {
     meaning: 'The fencing of a node has not succeeded.',
     remedy: 'Repair the fencing, or confirm that the node is powered off.',
     runbook: 'runbooks/node-cannot-be-fenced.md',
+    checkSubject: 'fencing',
   },
   NO_REDUNDANCY: {
     source: 'incident',
@@ -673,6 +727,213 @@ export const FINDINGS = {
     meaning: 'All nodes stopped uncleanly. The incident is reported after its end.',
     remedy: 'Check the data of the services.',
     runbook: 'runbooks/site-power-failure.md',
+  },
+  NODE_UNHEARD: {
+    source: 'check',
+    level: 'note',
+    meaning: 'An online node did not answer the check.',
+    remedy: 'Check its load and its links, and repeat the check.',
+    checkSubject: 'members',
+  },
+  ONE_LINK: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The nodes have only one link.',
+    remedy: 'Add a second link.',
+    checkSubject: 'links',
+  },
+  NETWORK_UNUSED: {
+    source: 'check',
+    level: 'note',
+    meaning: 'Two voters share a network that is not a link.',
+    remedy: 'Add it as a link.',
+    checkSubject: 'links',
+  },
+  LINK_LOSSY: {
+    source: 'check',
+    level: 'warning',
+    meaning: 'Heartbeats on a link are late or lost.',
+    remedy: 'Check the cables, switch ports and error counters (`ip -s link`) on that path.',
+    checkSubject: 'links',
+  },
+  DATAGRAMS_BLOCKED: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A node receives no datagrams from another.',
+    remedy: 'Open UDP port 7420 on every link.',
+    checkSubject: 'links',
+  },
+  LARGE_PACKETS_LOST: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A path drops large packets.',
+    remedy: 'Set the same MTU on the hosts and along the path.',
+    checkSubject: 'links',
+  },
+  VERSIONS_DIFFER: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The nodes run different versions.',
+    remedy: 'Upgrade the remaining nodes; the versions interoperate until then.',
+    checkSubject: 'versions',
+  },
+  UPGRADE_AFFECTS_SCRIPT: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The upgrade may stop a check or a script from working.',
+    remedy: 'Correct its user or its owner before the upgrade.',
+    checkSubject: 'versions',
+  },
+  CLOCKS_UNCHECKED: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A node responded too slowly for a comparison of the clocks.',
+    remedy: 'Repeat the check when the load is lower.',
+    checkSubject: 'clocks',
+  },
+  TOLERANCE_SHORT: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A usual pause of a host would get it fenced.',
+    remedy: 'Raise the tolerance with `holdfast cluster timing`.',
+    checkSubject: 'timing',
+  },
+  FENCE_TIMEOUT_UNSUITABLE: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The timeout of a fence device is tight, or needlessly long.',
+    remedy: 'Set the timeout that the check suggests.',
+    checkSubject: 'timing',
+  },
+  SELINUX_CONFINED: {
+    source: 'check',
+    level: 'warning',
+    meaning: '[SELinux](../selinux.md) confines a daemon. It is advice in permissive mode.',
+    remedy: 'Install the module and the label, and restart the daemon.',
+    checkSubject: 'selinux',
+  },
+  AGENT_MISSING: {
+    source: 'check',
+    level: 'warning',
+    meaning: 'An agent is not installed. It is advice if another node has the agent.',
+    remedy:
+      'Install the agent (Debian: resource-agents, or the package of the fence agent); its resources cannot run there without it.',
+    checkSubject: 'agents',
+  },
+  REDIS_NOT_DURABLE: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The persistence settings of Redis can lose writes, or are unknown.',
+    remedy: 'Change the Redis configuration as the check says.',
+    checkSubject: 'agents',
+  },
+  READINESS_UNKNOWN: {
+    source: 'check',
+    level: 'note',
+    meaning: 'It is unknown whether a node could take over a resource.',
+    remedy: 'Read the reason that the check gives.',
+    checkSubject: 'takeover',
+  },
+  SECRET_MISSING: {
+    source: 'check',
+    level: 'warning',
+    meaning: 'A node lacks a secret.',
+    remedy:
+      'Provide the secret on that node; if a resource has failed for lack of it, run `holdfast resource cleanup`.',
+    checkSubject: 'secrets',
+  },
+  SECRET_EXPOSED: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The file of a secret has unsafe permissions.',
+    remedy: 'Make the file private (`chmod 600`).',
+    checkSubject: 'secrets',
+  },
+  SECRET_PADDED: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A secret has white space that may be unintended.',
+    remedy: 'Remove the white space, unless it is a part of the secret.',
+    checkSubject: 'secrets',
+  },
+  SECRETS_UNCHECKED: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A node has not reported on its secrets.',
+    remedy: 'Repeat the check as root when all nodes are online.',
+    checkSubject: 'secrets',
+  },
+  DEVICE_DOWN: {
+    source: 'check',
+    level: 'warning',
+    meaning: 'A fence device is not started, or has failed.',
+    remedy: 'Run `holdfast resource why`.',
+    checkSubject: 'fencing',
+  },
+  DEVICE_UNKNOWN: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The state of a fence device is unknown.',
+    remedy: 'Repeat the check when all nodes are online.',
+    checkSubject: 'fencing',
+  },
+  FENCING_DISABLED: {
+    source: 'check',
+    level: 'warning',
+    meaning: 'Fence devices exist, but they or `fencing-enabled` are turned off.',
+    remedy: 'Turn them on.',
+    checkSubject: 'fencing',
+  },
+  FENCING_IMPOSSIBLE: {
+    source: 'check',
+    level: 'warning',
+    meaning: 'No device or watchdog is known to be able to fence a node.',
+    remedy: 'Add a fence device, or arm a watchdog on every node.',
+    checkSubject: 'fencing',
+  },
+  FENCING_NEEDS_POWER: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A host that loses all power, including its BMC, cannot be fenced.',
+    remedy: 'Add watchdogs or a power switch as a fallback.',
+    checkSubject: 'fencing',
+  },
+  SBD_TIMEOUT_SHORT: {
+    source: 'check',
+    level: 'warning',
+    meaning:
+      '`msgwait` or the timeout of an SBD device is too short. It is advice if only the margin is small.',
+    remedy: 'Raise that timeout.',
+    checkSubject: 'fencing',
+  },
+  WATCHDOG_MISSING: {
+    source: 'check',
+    level: 'warning',
+    meaning: 'A configured watchdog device does not exist.',
+    remedy: 'Load the driver for the hardware watchdog, or use softdog: `modprobe softdog`.',
+    checkSubject: 'watchdog',
+  },
+  WATCHDOG_UNUSED: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A node has no watchdog configured.',
+    remedy:
+      'Set `"watchdog": "/dev/watchdog"` in `/etc/holdfast/holdfast.json` to reset a node whose daemon hangs.',
+    checkSubject: 'watchdog',
+  },
+  WATCHDOG_BESIDE_SBD: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The daemon is given a watchdog although `sbd` needs it.',
+    remedy: 'Remove `"watchdog"` from `/etc/holdfast/holdfast.json`, unless it names a second device.',
+    checkSubject: 'watchdog',
+  },
+  NO_ALERTS: {
+    source: 'check',
+    level: 'note',
+    meaning: 'No alert is configured.',
+    remedy: 'Configure an [alert](../monitoring.md#alerts).',
+    checkSubject: 'alerts',
   },
 } as const satisfies Record<string, FindingRow>;
 

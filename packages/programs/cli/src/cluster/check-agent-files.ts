@@ -1,5 +1,5 @@
 import type { AgentsReport } from '@holdfast/client';
-import type { Finding } from './finding.ts';
+import { type Finding, finding } from './finding.ts';
 
 /** Reports the agents whose metadata cannot be read, with one finding for all nodes that have the same problem. */
 export function checkAgentFiles({ unreadable = [] }: Pick<AgentsReport, 'unreadable'> = {}): Finding[] {
@@ -9,10 +9,8 @@ export function checkAgentFiles({ unreadable = [] }: Pick<AgentsReport, 'unreada
     const nodes = all.map(({ node }) => node).sort();
     const what = cannotRun ? `${agent} cannot run` : `the metadata of ${agent} cannot be read`;
     return {
+      ...finding('AGENT_BROKEN', `${what} on ${nodes.join(', ')}: ${problem}`),
       level: cannotRun ? 'problem' : 'advice',
-      subject: 'agents',
-      text: `${what} on ${nodes.join(', ')}: ${problem}`,
-      action: 'repair the agent, or install its previous version',
     };
   });
 }

@@ -1,18 +1,16 @@
-import type { CheckInput, Finding } from './finding.ts';
+import { type CheckInput, type Finding, finding } from './finding.ts';
 
 /** Lists the nodes that are not known to be ready to take over a resource. */
 export function checkReadiness({ status: { readiness = [] } }: CheckInput): Finding[] {
   return readiness.map(({ resource, nodes, state, reason }) => {
     const where = nodes.join(', ');
-    const texts = {
-      unready: `${resource} is not ready to run on ${where}`,
-      ahead: `${resource} would change in a takeover by ${where}`,
-      unchecked: `${resource} is not checked on ${where}`,
-    };
+    if (state === 'unready')
+      return finding('NODE_NOT_READY', `${resource} is not ready to run on ${where}: ${reason}`, null);
+    if (state === 'unchecked')
+      return finding('READINESS_UNKNOWN', `${resource} is not checked on ${where}: ${reason}`, null);
     return {
-      level: state === 'unready' ? 'problem' : 'advice',
-      subject: 'takeover',
-      text: `${texts[state]}: ${reason}`,
+      ...finding('FILES_DIFFER', `${resource} would change in a takeover by ${where}: ${reason}`, null),
+      level: 'advice',
     };
   });
 }

@@ -1,4 +1,4 @@
-import type { CheckInput, Finding } from './finding.ts';
+import { type CheckInput, type Finding, finding } from './finding.ts';
 
 const RISKS = {
   appendonly: {
@@ -22,7 +22,7 @@ export function checkRedis({ status, machines: { machines } }: CheckInput): Find
     .flatMap(({ node, redisRisks = [] }) =>
       redisRisks.map(({ resource, kind }): Finding => {
         const { effect, action } = RISKS[kind];
-        return { level: 'advice', subject: 'agents', text: `${resource} on ${node} ${effect}`, action };
+        return finding('REDIS_NOT_DURABLE', `${resource} on ${node} ${effect}`, action);
       }),
     );
 }

@@ -1,9 +1,8 @@
 import { execFile } from 'node:child_process';
 import { type Configuration, ConfigurationFacts, FENCE_SBD, formatDuration } from '@holdfast/model';
 import { fenceTimeoutOf } from './check-timing.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, finding } from './finding.ts';
 
-const subject = 'fencing';
 const DUMP_TIMEOUT_MS = 10_000;
 /** What the agent needs besides `msgwait`, to start and to write the pill. */
 const MARGIN_SECONDS = 5;
@@ -28,10 +27,12 @@ export async function checkSbdTimeouts(configuration: Configuration, dump = dump
       if (msgwait < 2 * watchdog) findings.push(shortMsgwait(disk, watchdog, msgwait));
       if (presentMs < 1000 * (msgwait + MARGIN_SECONDS))
         findings.push({
+          ...finding(
+            'SBD_TIMEOUT_SHORT',
+            `${id} has only ${formatDuration(presentMs)} to fence, but the msgwait of ${disk} is ${msgwait}s`,
+            `holdfast resource param ${id} set ${name} ${msgwait + 2 * MARGIN_SECONDS}s`,
+          ),
           level: presentMs <= 1000 * msgwait ? 'problem' : 'advice',
-          subject,
-          text: `${id} has only ${formatDuration(presentMs)} to fence, but the msgwait of ${disk} is ${msgwait}s`,
-          action: `holdfast resource param ${id} set ${name} ${msgwait + 2 * MARGIN_SECONDS}s`,
         });
     }
   }
@@ -41,10 +42,12 @@ export async function checkSbdTimeouts(configuration: Configuration, dump = dump
 function shortMsgwait(disk: string, watchdog: number, msgwait: number): Finding {
   const risk = 'a node may still run when it counts as fenced';
   return {
+    ...finding(
+      'SBD_TIMEOUT_SHORT',
+      `the msgwait of ${disk} (${msgwait}s) is less than twice its watchdog timeout (${watchdog}s): ${risk}`,
+      `disable holdfastd and holdfast-sbd on all nodes, reboot them, and run: sbd -d ${disk} -1 ${watchdog} -4 ${2 * watchdog} create`,
+    ),
     level: msgwait <= watchdog ? 'problem' : 'advice',
-    subject,
-    text: `the msgwait of ${disk} (${msgwait}s) is less than twice its watchdog timeout (${watchdog}s): ${risk}`,
-    action: `disable holdfastd and holdfast-sbd on all nodes, reboot them, and run: sbd -d ${disk} -1 ${watchdog} -4 ${2 * watchdog} create`,
   };
 }
 

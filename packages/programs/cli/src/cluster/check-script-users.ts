@@ -6,7 +6,7 @@ import {
   type Primitive,
   primitivesOf,
 } from '@holdfast/model';
-import type { Finding } from './finding.ts';
+import { type Finding, finding } from './finding.ts';
 
 /** The first version that runs a check as the user of its service, and refuses root scripts that others can replace. */
 const VERSION = '0.14.0';
@@ -21,7 +21,7 @@ export function checkScriptUsers(
   if (versions.every((each) => compareVersions(each, VERSION) >= 0)) return [];
   const findings: Finding[] = [];
   const add = (text: string, action: string) =>
-    findings.push({ level: 'advice', subject: 'versions', text, action });
+    findings.push(finding('UPGRADE_AFFECTS_SCRIPT', text, action));
   for (const { id, template, ...own } of resources.flatMap(primitivesOf)) {
     const base = templates.find((each) => each.id === template);
     const { class: standard, provider, type }: Pick<Primitive, 'class' | 'provider' | 'type'> = base ?? own;

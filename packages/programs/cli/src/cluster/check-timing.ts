@@ -8,10 +8,9 @@ import {
   parseDurationMs,
   SILENCE_TOLERANCE_MS,
 } from '@holdfast/model';
-import type { CheckInput, Finding } from './finding.ts';
+import { type CheckInput, type Finding, finding, good } from './finding.ts';
 import type { FencingTestResult } from './try-fencing.ts';
 
-const subject = 'timing';
 /** One test says little about a busy device. Most fence agents wait 20 s for the power state, after their login. */
 const ADVISED_TIMEOUT = { factor: 3, leastSeconds: 25 };
 
@@ -23,7 +22,7 @@ export function checkTiming({ status, machines: { machines } }: CheckInput): Fin
     if (new Set(reported.map(({ ms }) => ms)).size < 2) return [];
     const text = `${name} differs between nodes: ${reported.map(({ node, ms }) => `${ms} on ${node}`).join(', ')}`;
     const action = 'choose one timing for all nodes: holdfast cluster timing --detection-timeout DURATION';
-    return [{ level: 'problem', subject, text, action }];
+    return [finding('TIMING_DIFFERS', text, action)];
   });
 }
 
@@ -35,10 +34,9 @@ export function checkTolerance(input: CheckInput): Finding[] {
   const { initial } = SILENCE_TOLERANCE_MS;
   const longestMs = Math.max(timing.toleranceMs, timing.detectionMs);
   const longest = formatDuration(longestMs);
-  if (longestMs >= initial)
-    return [{ level: 'good', subject, text: `a node is lost only after ${longest} of silence` }];
+  if (longestMs >= initial) return [good('timing', `a node is lost only after ${longest} of silence`)];
   const text = `a node is lost after ${longest} of silence, such as a snapshot of a virtual machine or a bond failover`;
-  return [{ level: 'advice', subject, text, action: toleranceCommand(initial) }];
+  return [finding('TOLERANCE_SHORT', text, toleranceCommand(initial))];
 }
 
 /** Recommends the tolerance of the platform with the longest pauses, unless the cluster has it. */
@@ -49,12 +47,12 @@ export function checkPlatform({ status: { timing }, machines: { machines } }: Ch
   const presentMs = timing ? Math.max(timing.toleranceMs, timing.detectionMs) : Number.POSITIVE_INFINITY;
   if (!worst || presentMs >= worst.toleranceMs) return [];
   const text = `${worst.node} runs on ${worst.name}, which may pause it for longer than the ${formatDuration(presentMs)} after which it is lost`;
-  return [{ level: 'advice', subject, text, action: toleranceCommand(worst.toleranceMs) }];
+  return [finding('TOLERANCE_SHORT', text, toleranceCommand(worst.toleranceMs))];
 }
 
 export function checkFailoverTime({ status }: CheckInput): Finding[] {
   const time = describeLongestFailover(status);
-  return time === undefined ? [] : [{ level: 'good', subject, text: `the longest failover takes ${time}` }];
+  return time === undefined ? [] : [good('timing', `the longest failover takes ${time}`)];
 }
 
 /** Compares the timeouts of a fence device with the time that it has just taken. */
@@ -77,7 +75,7 @@ export function checkFenceTimeouts(
   const effect = isTight ? 'leaves little margin' : 'lengthens the longest failover';
   const text = `${device} took ${(fencedAfterMs / 1000).toFixed(1)} s, so its timeout of ${formatDuration(presentMs)} ${effect}`;
   return [
-    { level: 'advice', subject, text, action: `holdfast resource param ${device} set ${name} ${seconds}s` },
+    finding('FENCE_TIMEOUT_UNSUITABLE', text, `holdfast resource param ${device} set ${name} ${seconds}s`),
   ];
 }
 

@@ -1,11 +1,21 @@
 import type { MachineReport, StatusReport } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
+import { statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { checkCluster } from '../../src/cluster/check-cluster.ts';
 import { checkFenceTimeouts } from '../../src/cluster/check-timing.ts';
 import type { Finding } from '../../src/cluster/finding.ts';
 
 const LINK = { link: 0, up: true, lastHeardMs: 10 };
+const DEVICE = {
+  id: 'power',
+  agent: 'stonith:x',
+  role: 'Started',
+  reason: null,
+  nodes: ['a'],
+  parents: [],
+  managed: true,
+};
 const machine = (node: string, other: Partial<MachineReport> = {}): MachineReport => ({
   node,
   version: '1.0.0',
@@ -19,15 +29,19 @@ const machine = (node: string, other: Partial<MachineReport> = {}): MachineRepor
 });
 
 function statusOf(links: readonly (typeof LINK)[], fencing: object): StatusReport {
-  const fence = { id: 'power', agent: 'stonith:x', role: 'Started', reason: null };
   return {
+    cluster: { name: 'shop' },
+    answeredBy: 'a',
+    leader: 'a',
+    ageMs: 0,
+    failures: [],
     quorate: true,
     votes: { total: 2, present: 2, needed: 2 },
     nodes: [
       { name: 'a', state: 'online', links: [] },
       { name: 'b', state: 'online', links },
     ],
-    resources: [fence],
+    resources: [DEVICE],
     fencing: { configured: true, unsafe: false, pending: [], history: [], ...fencing },
   } as unknown as StatusReport;
 }
@@ -98,7 +112,7 @@ describe('cluster check', () => {
   ])(
     'says whether a host that loses its BMC fails over (%i voters, watchdogs: %s)',
     (total, hasWatchdogTimeout, text, action) => {
-      const resources = [{ id: 'power', agent: 'stonith:fence_ipmilan', role: 'Started' }];
+      const resources = [{ ...DEVICE, agent: 'stonith:fence_ipmilan' }];
       const status = { ...statusOf([LINK], {}), resources, votes: { total } } as unknown as StatusReport;
       const machines = ['a', 'b'].map((name) =>
         machine(name, { watchdog: { device: '/dev/watchdog', present: true } }),
@@ -129,7 +143,7 @@ describe('cluster check', () => {
   });
 
   test('does not call a device on a silent node broken', () => {
-    const resources = [{ id: 'power', agent: 'stonith:x', role: 'Unknown', reason: 'no report from b' }];
+    const resources = [{ ...DEVICE, role: 'Unknown', reason: 'no report from b' }];
     const status = { ...statusOf([LINK], {}), resources } as unknown as StatusReport;
     const [first] = textsOf(checkCluster({ status, machines: { machines: [], unheard: [] } }), 'fencing');
     expect(first).toBe('advice: the state of device power is unknown: no report from b');
@@ -170,6 +184,43 @@ describe('cluster check', () => {
     const findings = checkCluster({ status, machines: { machines: [machine('a')], unheard: ['b'] } });
     expect(textsOf(findings, 'members')[0]).toMatch(/^problem: no quorum: 1 of 3 votes present/);
     expect(textsOf(findings, 'agents')).toEqual([]);
+  });
+
+  test.each([true, false])(
+    'names each absent node once, with the code of the status (quorum: %s)',
+    (quorate) => {
+      const base = statusOf([LINK], {});
+      const absent = (['unclean', 'fenced', 'unknown'] as const).map((state) => ({
+        ...base.nodes[1]!,
+        name: state,
+        state,
+      }));
+      const status = { ...base, quorate, nodes: [...base.nodes, ...absent] };
+      const findings = checkCluster({ status, machines: { machines: [machine('a')], unheard: [] } });
+      const ofNodes = findings.filter(({ subject, code }) => subject === 'members' && code !== 'NO_QUORUM');
+      expect(ofNodes.map(({ level, code, text }) => [level, code, text.split(' ')[0]])).toEqual([
+        ['problem', 'NODE_LOST', 'unclean'],
+        ['problem', 'NODE_DOWN', 'fenced'],
+        ['problem', 'NODE_DOWN', 'unknown'],
+      ]);
+    },
+  );
+
+  test('prints the warnings about the infrastructure, unless a test of its own is fresher', () => {
+    const codes = ['PATH_DOWN', 'CERTIFICATE_EXPIRING', 'CLOCK_SKEW', 'DATABASE_DEGRADED'] as const;
+    const newer = { ...statusWarning('PATH_DOWN', 'Unknown here.'), code: 'OF_A_NEWER_LEADER' as never };
+    const warnings = warningFields([...codes.map((code) => statusWarning(code, `${code}.`)), newer]);
+    const status = { ...statusOf([LINK, LINK], {}), ...warnings };
+    const findings = checkCluster({
+      status,
+      machines: { machines: [machine('a'), machine('b')], unheard: [] },
+    });
+    expect(
+      findings.filter(({ level }) => level === 'problem').map(({ subject, code }) => [subject, code]),
+    ).toEqual([
+      ['links', 'PATH_DOWN'],
+      ['tls', 'CERTIFICATE_EXPIRING'],
+    ]);
   });
 
   test('qualifies good results with the nodes that did not respond', () => {
@@ -287,7 +338,7 @@ describe('cluster check', () => {
   test('names the nodes that cannot reach a fence device', () => {
     const unreached = [{ member: 'b', device: 'power', problem: 'timed out' }];
     expect(textsOf(found([machine('a'), machine('b')], undefined, { unreached }), 'fencing')).toContain(
-      'advice: b cannot reach power: timed out',
+      'advice: b cannot reach fence device power: timed out',
     );
   });
 
@@ -321,17 +372,31 @@ describe('cluster check', () => {
 
   test('requires fencing only for exclusive resources, and lists the ways out', () => {
     const machines = { machines: [machine('a'), machine('b')], unheard: [] };
-    const vip = { id: 'vip', agent: 'ocf:holdfast:vip', guarantee: 'availability' };
-    const check = (resources: object[], fencing: object) => {
-      const status = { ...statusOf([LINK], { configured: false, ...fencing }), resources } as StatusReport;
+    const vip = { ...DEVICE, id: 'vip', agent: 'ocf:holdfast:vip', guarantee: 'availability' };
+    const check = (resources: object[], fencing: object, warnings = warningFields([])) => {
+      const status = {
+        ...statusOf([LINK], { configured: false, ...fencing }),
+        resources,
+        ...warnings,
+      } as StatusReport;
       return checkCluster({ status, machines }).filter(({ subject }) => /fencing|watchdog/.test(subject));
     };
     expect(check([vip], { unneeded: true }).map(({ level }) => level)).toEqual(['good']);
-    expect(check([vip, { ...vip, id: 'db', guarantee: 'exclusivity' }], {})[0]).toMatchObject({
-      level: 'problem',
-      text: expect.stringContaining('exclusive resources (db)'),
-      action: expect.stringMatching(/guarantee=availability.*fence device.*watchdogs/),
-    });
+    const both = [vip, { ...vip, id: 'db', guarantee: 'exclusivity' }];
+    const warning = statusWarning('NO_FENCING', 'db is not recovered.', { advice: 'Add a fence device.' });
+    const ofFencing = (findings: readonly Finding[]) =>
+      findings.filter(({ subject }) => subject === 'fencing');
+    expect(ofFencing(check(both, {}, warningFields([warning])))).toEqual([
+      {
+        level: 'problem',
+        subject: 'fencing',
+        code: 'NO_FENCING',
+        text: warning.fact,
+        action: warning.advice,
+      },
+    ]);
+    // Access rules can hide the warning.
+    expect(ofFencing(check(both, {}))).toMatchObject([{ level: 'problem', code: 'FENCING_IMPOSSIBLE' }]);
   });
 
   test('a node that may miss a poison pill is a problem, unless it is a witness', () => {
@@ -344,7 +409,7 @@ describe('cluster check', () => {
       const nodes = base.nodes.map((each) => ({ ...each, witness: witness && each.name === 'b' }));
       return checkCluster({ status: { ...base, resources, nodes }, machines });
     };
-    const text = 'b cannot reach disk: sbd is not running';
+    const text = 'b cannot reach fence device disk: sbd is not running';
     expect(textsOf(check('stonith:fence_sbd', false), 'fencing')).toContain(`problem: ${text}`);
     expect(textsOf(check('stonith:fence_sbd', true), 'fencing')).toContain(`advice: ${text}`);
     expect(textsOf(check('stonith:fence_apc', false), 'fencing')).toContain(`advice: ${text}`);

@@ -1,0 +1,158 @@
+import type { MachineReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/client';
+import { assess } from '@holdfast/health';
+import { FENCE_SBD, isFenceAgent } from '@holdfast/model';
+import { type CheckInput, type Finding, finding, good, listOf } from './finding.ts';
+
+/** Checks that each fence device is started, and that each node can be fenced. */
+export function checkFencing({ status }: CheckInput): Finding[] {
+  const devices = status.resources.filter(({ agent }) => isFenceAgent(agent));
+  if (!status.fencing.configured) return checkWithoutDevices(status, devices);
+  // The status takes a stopped device lightly, because its target may be the only node that is left.
+  const broken = devices
+    .filter(({ role }) => role !== 'Started' && role !== 'Unknown')
+    .map(({ id, reason }) =>
+      finding(
+        'DEVICE_DOWN',
+        `device ${id} is not working: ${reason ?? 'it is not started'}`,
+        `holdfast resource why ${id}`,
+      ),
+    );
+  const unknown = devices
+    .filter(({ role }) => role === 'Unknown')
+    .map(({ id, reason }) =>
+      finding('DEVICE_UNKNOWN', `the state of device ${id} is unknown${reason ? `: ${reason}` : ''}`, null),
+    );
+  // A witness runs no resources, so it never needs to be fenced.
+  const hosts = status.nodes.filter(({ witness }) => !witness);
+  return [...broken, ...unknown, ...hosts.map((node) => fencingOf(node, status, broken.length > 0))];
+}
+
+/** The status says what the lack of fencing costs. Its silence proves nothing, as access rules can hide warnings. */
+function checkWithoutDevices(status: StatusReport, devices: readonly ResourceReport[]): Finding[] {
+  if (status.fencing.unneeded)
+    return [good('fencing', 'not needed: all resources have guarantee=availability')];
+  const reported = assess(status).problems.find(
+    ({ code }) => code === 'NO_FENCING' || code === 'UNSAFE_RECOVERY',
+  );
+  if (!reported && !status.fencing.unsafe && hasWatchdogFencing(status)) {
+    const text =
+      'by watchdog only (armed on every node): the resources of a lost node fail over after the watchdog timeout';
+    return [good('fencing', text)];
+  }
+  if (devices.some(({ disabled }) => !disabled))
+    return [
+      finding(
+        'FENCING_DISABLED',
+        'disabled (fencing-enabled)',
+        'holdfast configure property fencing-enabled=true',
+      ),
+    ];
+  const ids = devices.map(({ id }) => id);
+  if (ids.length > 0 && reported?.remedy === undefined)
+    return [
+      finding('FENCING_DISABLED', `disabled (${ids.join(', ')})`, `holdfast resource start ${ids.join(' ')}`),
+    ];
+  const text = 'has no device, and the status does not confirm that watchdogs can fence every node';
+  return reported ? [] : [finding('FENCING_IMPOSSIBLE', text)];
+}
+
+/** The agents for management controllers, which lose their power together with their host. */
+const BMC_AGENT = /^stonith:fence_(ipmilan|ipmilanplus|redfish|ilo|idrac|drac|imm|rsa|rsb|amt|alom|irmc)/;
+
+/** Says whether a host that loses all power fails over, if its own controller is the only device. */
+export function checkTotalPowerLoss({
+  status,
+  machines: { machines },
+  hasWatchdogTimeout,
+}: CheckInput): Finding[] {
+  const devices = status.resources.filter(({ agent }) => isFenceAgent(agent));
+  if (
+    !status.fencing.configured ||
+    status.fencing.unneeded ||
+    !devices.every(({ agent }) => BMC_AGENT.test(agent))
+  )
+    return [];
+  const host = 'a host that loses all power, including its BMC,';
+  const witnesses = status.nodes.filter(({ witness }) => witness).map(({ name }) => name);
+  const hasWatchdogs =
+    hasWatchdogTimeout &&
+    machines.every(({ node, watchdog }) => watchdog?.present || witnesses.includes(node));
+  // Rule 11: in a tie, a watchdog's timeout confirms nothing.
+  const isTied = status.votes.total === 2 && status.votes.object === undefined;
+  if (hasWatchdogs && !isTied) return [good('fencing', `of ${host} falls back to its watchdog`)];
+  const steps = [
+    ...(hasWatchdogs ? [] : ['configure watchdogs as a fallback (fencing-watchdog-timeout)']),
+    ...(isTied ? ['add a witness or an S3 tiebreaker'] : []),
+  ];
+  const text = `of ${host} fails, so its resources stay down until an operator confirms that it is off`;
+  return [
+    finding('FENCING_NEEDS_POWER', text, `${steps.join(' and ')}, or add a power switch as a second level`),
+  ];
+}
+
+/** Returns true if the forecast says every node's loss can be confirmed, which without devices means watchdogs. */
+function hasWatchdogFencing({ forecast = [], nodes }: StatusReport): boolean {
+  const hosts = new Set(nodes.filter(({ witness }) => !witness).map(({ name }) => name));
+  const losses = forecast.filter(({ member }) => hosts.has(member));
+  return losses.length > 1 && losses.every(({ proof }) => proof);
+}
+
+/** Checks that some device can fence a node and that its last fencing succeeded, the only real test. */
+function fencingOf(
+  { name }: NodeReport,
+  { fencing, forecast = [] }: StatusReport,
+  isBroken: boolean,
+): Finding {
+  // Skip this check in a single-node cluster, where there is no other node to do the fencing.
+  if (
+    !fencing.unneeded &&
+    forecast.length > 1 &&
+    forecast.some(({ member, proof }) => member === name && !proof)
+  ) {
+    const text =
+      `of ${name} is not possible with any device reachable from the other nodes, ` +
+      'so its resources would not fail over';
+    const device = `add a fence device with ${name} in its pcmk_host_list, alone if the device controls one machine`;
+    return finding('FENCING_IMPOSSIBLE', text, isBroken ? `repair the failed device, or ${device}` : device);
+  }
+  const [last] = fencing.history
+    .filter(({ target, state }) => target === name && state !== 'pending')
+    .sort((a, b) => b.atMs - a.atMs);
+  const action = `test it while no resources are running on ${name}: holdfast cluster check --fence ${name}`;
+  if (last === undefined)
+    return { ...finding('FENCING_UNTESTED', `of ${name} has no test on record`, action), level: 'advice' };
+  const when = new Date(last.atMs).toISOString().slice(0, 16).replace('T', ' ');
+  if (last.state === 'done')
+    return good(
+      'fencing',
+      `of ${name} succeeded on ${when} UTC (${last.device ?? 'confirmed by an operator'})`,
+    );
+  return finding(
+    'FENCING_FAILED',
+    `of ${name} failed on ${when} UTC: ${last.error ?? 'reason unknown'}`,
+    action,
+  );
+}
+
+export function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput): Finding[] {
+  const absent = machines.filter(({ watchdog }) => watchdog && !watchdog.present);
+  if (absent.length > 0)
+    return absent.map(({ node, watchdog }) =>
+      finding('WATCHDOG_MISSING', `${watchdog?.device} does not exist on ${node}`),
+    );
+  if (status.resources.some(({ agent }) => agent === `stonith:${FENCE_SBD}`))
+    return watchdogsBesideSbd(machines);
+  const without = machines.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
+  if (without.length === 0) return [good('watchdog', 'device present on every node', unheard)];
+  // With fence devices, a watchdog matters only when a device is unreachable, so having none is acceptable.
+  if ((status.fencing.configured || status.fencing.unneeded) && without.length === machines.length) return [];
+  return [finding('WATCHDOG_UNUSED', `not configured on ${listOf(without)}`)];
+}
+
+/** Reports the nodes whose daemon is given a watchdog although sbd needs it. A device can be opened only once. */
+function watchdogsBesideSbd(machines: readonly MachineReport[]): Finding[] {
+  const nodes = machines.filter(({ watchdog }) => watchdog).map(({ node }) => node);
+  if (nodes.length === 0) return [];
+  const text = `configured on ${listOf(nodes)}, but the daemon cannot arm a device that sbd holds`;
+  return [finding('WATCHDOG_BESIDE_SBD', text)];
+}
