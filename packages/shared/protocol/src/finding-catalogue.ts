@@ -83,6 +83,7 @@ export const FINDINGS = {
       'A store from before 0.12.0 [waits for nodes](../upgrading-older-releases.md#upgrade-a-stopped-cluster), and nothing starts.',
     about: 'those nodes',
     remedy: 'Start the upgraded daemon on those nodes.',
+    checkSubject: 'members',
   },
   COMMITS_STALLED: {
     source: 'status',
@@ -91,6 +92,7 @@ export const FINDINGS = {
     meaning: 'Too few disks accept writes to commit anything.',
     remedy: 'Check the disks and the links of the voters.',
     runbook: 'runbooks/dead-disk.md',
+    checkSubject: 'members',
   },
   ALL_RESOURCES_STOPPED: {
     source: 'status',
@@ -139,6 +141,7 @@ export const FINDINGS = {
     about: 'node',
     remedy: 'Start the node, or confirm that it is powered off.',
     runbook: 'runbooks/node-cannot-be-fenced.md',
+    checkSubject: 'fencing',
   },
   FENCING_UNTESTED: {
     source: 'status',
@@ -156,6 +159,7 @@ export const FINDINGS = {
     about: 'node',
     remedy: 'Check the host, and switch it on.',
     runbook: 'troubleshooting.md#a-node-is-down',
+    checkSubject: 'fencing',
   },
   NO_FENCING: {
     source: 'status',
@@ -180,6 +184,7 @@ export const FINDINGS = {
     meaning: 'The S3 tiebreaker would not decide a tie.',
     about: 'node, if only one is affected',
     remedy: 'Test the object store with `holdfast cluster tiebreaker`.',
+    checkSubject: 'members',
   },
   WITNESS_OBJECT_VANISHED: {
     source: 'status',
@@ -209,6 +214,7 @@ export const FINDINGS = {
     remedy: 'Free space on the disk, or repair it.',
     runbook: 'runbooks/dead-disk.md',
     isOfHost: true,
+    checkSubject: 'members',
   },
   LINK_STALLED: {
     source: 'status',
@@ -228,6 +234,7 @@ export const FINDINGS = {
     remedy: 'Free space on the disk of the state directory, or repair it.',
     runbook: 'runbooks/dead-disk.md',
     isOfHost: true,
+    checkSubject: 'members',
   },
   PART_FAILED: {
     source: 'status',
@@ -255,6 +262,7 @@ export const FINDINGS = {
     about: 'node',
     remedy: "Wipe the node's state directory, and join it again.",
     runbook: 'runbooks/dead-disk.md',
+    checkSubject: 'members',
   },
   ONE_WAY_LINK: {
     source: 'status',
@@ -263,6 +271,7 @@ export const FINDINGS = {
     meaning: 'A node receives no messages.',
     about: 'node',
     remedy: 'Check the firewall and the routes of that node.',
+    checkSubject: 'links',
   },
   PATH_DOWN: {
     source: 'status',
@@ -311,6 +320,7 @@ export const FINDINGS = {
     about: 'node',
     remedy: 'Check the host and its network.',
     runbook: 'troubleshooting.md#a-node-keeps-being-fenced',
+    checkSubject: 'members',
   },
   NODE_NEVER_JOINED: {
     source: 'status',
@@ -670,6 +680,7 @@ export const FINDINGS = {
     level: 'warning',
     meaning: 'A node could not be unfenced.',
     remedy: 'Repair the fence device.',
+    checkSubject: 'fencing',
   },
   NODE_STANDBY: {
     source: 'assessment',

@@ -223,6 +223,21 @@ describe('cluster check', () => {
     ]);
   });
 
+  test.each(['DISK_STALLED', 'COMMITS_STALLED', 'ONE_WAY_LINK', 'WITNESS_OBJECT_UNUSABLE'] as const)(
+    'does not pass a cluster whose nodes are all online while the status has %s',
+    (code) => {
+      const status = {
+        ...statusOf([LINK, LINK], {}),
+        ...warningFields([statusWarning(code, 'It is broken.')]),
+      };
+      const findings = checkCluster({
+        status,
+        machines: { machines: [machine('a'), machine('b')], unheard: [] },
+      });
+      expect(findings.filter(({ level }) => level === 'problem')).toMatchObject([{ code }]);
+    },
+  );
+
   test('qualifies good results with the nodes that did not respond', () => {
     const machines = [machine('a'), machine('b')];
     const findings = checkCluster({ status: statusOf([LINK], {}), machines: { machines, unheard: ['c'] } });
