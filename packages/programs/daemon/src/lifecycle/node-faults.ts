@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ErrorBoundaries } from '@holdfast/node';
 import type { Logger, LogRecord, StoreCondition } from '@holdfast/ports';
 import {
+  type CodeWith,
   type EventFields,
   type EventName,
   hostWarningsIn,
@@ -24,6 +25,8 @@ const FAILURE_EVENTS: ReadonlyMap<string, string> = new Map([
   ['metrics-failed', 'metrics'],
 ]);
 
+type HostWarningCode = CodeWith<{ isOfHost: true }>;
+
 /** The running node, through which faults reach the other nodes. */
 export interface FaultChannel {
   publish(topic: string, payload: unknown): void;
@@ -41,10 +44,9 @@ export class NodeFaults {
   readonly #logger: Logger;
   readonly #boundaries: ErrorBoundaries;
   readonly #peers = new Map<string, { warnings: readonly StatusWarning[]; readonly atMs: number }>();
+  /** What the daemon's watchers have found, by code. */
+  readonly #watched = new Map<HostWarningCode, readonly StatusWarning[]>();
   #store: StoreCondition = { state: 'normal' };
-  #units: readonly StatusWarning[] = [];
-  #address: StatusWarning | undefined;
-  #certificate: StatusWarning | undefined;
   #exit: StatusWarning | undefined;
   #channel: FaultChannel | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -101,22 +103,21 @@ export class NodeFaults {
     this.#publishSoon(0);
   }
 
-  onUnitWarnings(warnings: readonly StatusWarning[]): void {
-    this.#units = warnings;
+  /** Replaces this host's warnings that have a code, and publishes them. Returns whether they have changed. */
+  setWarnings(code: HostWarningCode, warnings: readonly StatusWarning[]): boolean {
+    if (isDeepStrictEqual(warnings, this.#watched.get(code) ?? [])) return false;
+    this.#watched.set(code, warnings);
     this.#publishSoon(0);
+    return true;
   }
 
   onAddressWarning(warning: StatusWarning | undefined): void {
-    if (isDeepStrictEqual(warning, this.#address)) return;
-    this.#address = warning;
-    this.#publishSoon(0);
+    this.setWarnings('ADDRESS_OUTDATED', warning ? [warning] : []);
   }
 
   onCertificateWarning(warning: StatusWarning | undefined): void {
-    if (isDeepStrictEqual(warning, this.#certificate)) return;
-    this.#certificate = warning;
-    if (warning) this.#logger.log({ level: 'warn', event: 'dashboard', message: warning.text, fields: {} });
-    this.#publishSoon(0);
+    if (this.setWarnings('CERTIFICATE_EXPIRING', warning ? [warning] : []) && warning)
+      this.#logger.log({ level: 'warn', event: 'dashboard', message: warning.text, fields: {} });
   }
 
   /** Tells the other nodes why this daemon is about to exit. Returns false if it is not connected to any. */
@@ -161,9 +162,8 @@ export class NodeFaults {
       ...(this.#exit ? [this.#exit] : []),
       ...this.#diskWarnings(),
       ...this.#boundaries.warnings(),
-      ...(this.#certificate ? [this.#certificate] : []),
-      ...this.#units,
-      ...(this.#address ? [this.#address] : []),
+      // Peers take only the first warnings, so a long list must not displace a single one.
+      ...[...this.#watched.values()].sort((one, other) => one.length - other.length).flat(),
     ];
   }
 

@@ -110,7 +110,7 @@ export class Observers {
       seen,
       unguarded: () => guards?.failures ?? [],
       query: () => systemctlQuery(runner, CHECK_TIMEOUT_MS),
-      onRisks: (warnings) => options.faults.onUnitWarnings(warnings),
+      onRisks: (warnings) => options.faults.setWarnings('UNIT_UNCONTROLLED', warnings),
       onUpgrade: () => void this.readiness.publish().catch(onReadinessError),
       onError: (error) => options.faults.report(UNITS, error),
     });
