@@ -23,7 +23,7 @@ export function hostWarningsIn(
   payload: readonly unknown[],
   usualCode?: WarningCode,
 ): HostWarning[] {
-  return payload.slice(0, MAX_HOST_WARNINGS).flatMap((each) => {
+  const warnings = payload.flatMap((each) => {
     const { code = usualCode, ...sent }: Unchecked<HostWarning> = each ?? {};
     const fact = sent.fact ?? sent.text;
     if (typeof code !== 'string' || !findingRow(code)?.isOfHost || typeof fact !== 'string') return [];
@@ -34,6 +34,7 @@ export function hostWarningsIn(
       ...textsIn(sent, ['manyText']),
     };
   });
+  return warnings.slice(0, MAX_HOST_WARNINGS);
 }
 
 /** A remedy is never shortened, because that could change its command or drop its precondition. */

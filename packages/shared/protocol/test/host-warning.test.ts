@@ -31,6 +31,14 @@ test.each([{ arguments: 'status' }, { arguments: [7] }, { ...remedy, preconditio
   },
 );
 
+test('only well-formed warnings count towards the limit, as 0.13.0 sends each text a second time', () => {
+  const sent = Array.from({ length: 25 }, (_, at) => [
+    'n2: slow.',
+    { key: `${at}`, text: 'n2: slow.' },
+  ]).flat();
+  expect(hostWarningsIn('n2', sent, 'EARLY_WARNING')).toHaveLength(20);
+});
+
 test('an early warning of 0.13.0 has no code', () => {
   const sent = { key: 'loss link 0 to n1', text: 'n2: lossy.', manyText: 'Many nodes: lossy.' };
   expect(hostWarningsIn('n2', [sent], 'EARLY_WARNING')).toMatchObject([
