@@ -2,6 +2,7 @@
 
 export { commandOf, proseOf } from '@holdfast/protocol';
 export { assess, isUnheard, levelOf, type NodeHealth, problemsOf } from './assess.ts';
+export { assessDatabase, unmonitoredNodes } from './assess-database.ts';
 export { degradedInstances } from './degraded-instances.ts';
 export { describeFailed, retryAfter } from './describe-failure.ts';
 export { withPlainFencingReasons } from './fencing-reasons.ts';
@@ -24,5 +25,5 @@ export {
 } from './problem.ts';
 export * from './resource-health.ts';
 export { afterFailedStarts, resourceProblems } from './resource-problems.ts';
-export { RUNBOOKS, runbookOf } from './runbooks.ts';
+export { runbookOf } from './runbooks.ts';
 export { ticketStateText } from './ticket-text.ts';

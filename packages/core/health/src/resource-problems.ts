@@ -11,7 +11,7 @@ import {
 } from '@holdfast/protocol';
 import { describeFailures, retryAfter, sameAsNewest } from './describe-failure.ts';
 import { listed } from './listed.ts';
-import { being, command, type Problem, type ProblemLevel, remedied } from './problem.ts';
+import { being, coded, command, type Problem, type ProblemLevel, remedied } from './problem.ts';
 import { assessResource, instancesOf, isSteady, type ResourceHealth } from './resource-health.ts';
 
 type Predicate = Pick<Problem, 'text' | 'manyText'>;
@@ -238,14 +238,20 @@ function isLeftDown({ managed, maintenance, nodes }: ResourceReport): boolean {
 
 /** Reports nodes that cannot reach a fence device that they may need. The forecast shows the risk. */
 function unreachedDevices(status: StatusReport): Problem[] {
-  return (status.fencing.unreached ?? []).map(({ member, device, problem }) => ({
-    code: 'DEVICE_UNREACHABLE',
-    level: mayMissPoisonPill(status, { member, device }) ? 'warning' : 'note',
-    subjects: [member],
-    text: `cannot reach fence device ${device}`,
-    cause: problem,
-    ...command('resource', 'cleanup', device),
-  }));
+  return (status.fencing.unreached ?? []).map(({ member, device, problem }) => {
+    const isUnsafe = mayMissPoisonPill(status, { member, device });
+    return {
+      code: 'DEVICE_UNREACHABLE',
+      level: isUnsafe ? 'warning' : 'note',
+      subjects: [member],
+      text: `cannot reach fence device ${device}`,
+      cause: problem,
+      advice: isUnsafe
+        ? 'On that node, check the disks and run "systemctl enable --now holdfast-sbd".'
+        : 'Check the network path to the device, or ban it from that node with a location constraint.',
+      ...command('resource', 'cleanup', device),
+    };
+  });
 }
 
 /** Reports resources left running on a node whose daemon is stopped. Nothing confirms that they still run. */
@@ -257,8 +263,7 @@ function unattendedResources({ resources, nodes }: StatusReport): Problem[] {
         .filter((each) => each.nodes.includes(name))
         .map(
           ({ id }): Problem => ({
-            code: 'RESOURCE_UNATTENDED',
-            level: 'warning',
+            ...coded('RESOURCE_UNATTENDED'),
             subjects: [id],
             text: `was left running on ${name} and is not monitored`,
             manyText: `were left running on ${name} and are not monitored`,
@@ -283,17 +288,16 @@ function unmanagedResources(status: StatusReport): Problem[] {
     .filter((each) => !each.managed && !each.blocked && !each.removed && !each.disabled && !isLeftDown(each))
     .filter((each) => each.nodes.length === 0 || unmanagedOn(each).some((node) => !paused.has(node)))
     .map(({ id, maintenance }) => ({
-      level: 'note',
       subjects: [id],
       ...(maintenance
         ? {
-            code: 'RESOURCE_MAINTENANCE',
+            ...coded('RESOURCE_MAINTENANCE'),
             text: 'is in maintenance mode and is not monitored',
             manyText: 'are in maintenance mode and are not monitored',
             ...command('resource', 'maintenance', id, 'off'),
           }
         : {
-            code: 'RESOURCE_UNMANAGED',
+            ...coded('RESOURCE_UNMANAGED'),
             text: 'is unmanaged and will not be restarted if it fails',
             manyText: 'are unmanaged and will not be restarted if they fail',
             ...command('resource', 'manage', id),
@@ -317,8 +321,7 @@ function pastFailures({ failures, resources }: StatusReport, reported: ReadonlyS
     const [cause, retry] = [describeFailures([failure]), retryAfter(failure)];
     return [
       {
-        code: 'RESOURCE_FAILED_EARLIER',
-        level: 'warning',
+        ...coded('RESOURCE_FAILED_EARLIER'),
         subjects: [failure.resource],
         text: describePast(failure, byId.get(id)),
         atMs: failure.atMs,

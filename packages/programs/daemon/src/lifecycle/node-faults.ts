@@ -1,11 +1,13 @@
+import { isDeepStrictEqual } from 'node:util';
 import { ErrorBoundaries } from '@holdfast/node';
 import type { Logger, LogRecord, StoreCondition } from '@holdfast/ports';
 import {
+  type CodeWith,
   type EventFields,
   type EventName,
+  hostWarningsIn,
   type StatusWarning,
   statusWarning,
-  type WarningCode,
 } from '@holdfast/protocol';
 
 /** Gossip topic on which a node publishes its faults. */
@@ -14,17 +16,6 @@ export const FAULTS_TOPIC = 'faults';
 /** Interval at which faults are published again, for nodes that have missed them. Milliseconds. */
 const REPEAT_MS = 10_000;
 const PEER_EXPIRY_MS = 3.5 * REPEAT_MS;
-const MAX_WARNINGS = 20;
-const MAX_CHARS = 600;
-const SHARED_CODES: ReadonlySet<unknown> = new Set<WarningCode>([
-  'DISK_FULL',
-  'DISK_STALLED',
-  'PART_FAILED',
-  'DAEMON_EXITED',
-  'UNIT_UNCONTROLLED',
-  'ADDRESS_OUTDATED',
-  'CERTIFICATE_EXPIRING',
-]);
 
 /** The log events of parts that handle their own failure, with the names of those parts. */
 const FAILURE_EVENTS: ReadonlyMap<string, string> = new Map([
@@ -33,6 +24,8 @@ const FAILURE_EVENTS: ReadonlyMap<string, string> = new Map([
   ['dashboard-failed', 'the dashboard'],
   ['metrics-failed', 'metrics'],
 ]);
+
+type HostWarningCode = CodeWith<{ isOfHost: true }>;
 
 /** The running node, through which faults reach the other nodes. */
 export interface FaultChannel {
@@ -51,10 +44,9 @@ export class NodeFaults {
   readonly #logger: Logger;
   readonly #boundaries: ErrorBoundaries;
   readonly #peers = new Map<string, { warnings: readonly StatusWarning[]; readonly atMs: number }>();
+  /** What the daemon's watchers have found, by code. */
+  readonly #watched = new Map<HostWarningCode, readonly StatusWarning[]>();
   #store: StoreCondition = { state: 'normal' };
-  #units: readonly StatusWarning[] = [];
-  #address: StatusWarning | undefined;
-  #certificate: StatusWarning | undefined;
   #exit: StatusWarning | undefined;
   #channel: FaultChannel | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -111,22 +103,21 @@ export class NodeFaults {
     this.#publishSoon(0);
   }
 
-  onUnitWarnings(warnings: readonly StatusWarning[]): void {
-    this.#units = warnings;
+  /** Replaces this host's warnings that have a code, and publishes them. Returns whether they have changed. */
+  setWarnings(code: HostWarningCode, warnings: readonly StatusWarning[]): boolean {
+    if (isDeepStrictEqual(warnings, this.#watched.get(code) ?? [])) return false;
+    this.#watched.set(code, warnings);
     this.#publishSoon(0);
+    return true;
   }
 
   onAddressWarning(warning: StatusWarning | undefined): void {
-    if (warning?.text === this.#address?.text) return;
-    this.#address = warning;
-    this.#publishSoon(0);
+    this.setWarnings('ADDRESS_OUTDATED', warning ? [warning] : []);
   }
 
   onCertificateWarning(warning: StatusWarning | undefined): void {
-    if (warning?.text === this.#certificate?.text) return;
-    this.#certificate = warning;
-    if (warning) this.#logger.log({ level: 'warn', event: 'dashboard', message: warning.text, fields: {} });
-    this.#publishSoon(0);
+    if (this.setWarnings('CERTIFICATE_EXPIRING', warning ? [warning] : []) && warning)
+      this.#logger.log({ level: 'warn', event: 'dashboard', message: warning.text, fields: {} });
   }
 
   /** Tells the other nodes why this daemon is about to exit. Returns false if it is not connected to any. */
@@ -139,13 +130,7 @@ export class NodeFaults {
 
   onGossip(from: string, topic: string, payload: unknown): void {
     if (topic !== FAULTS_TOPIC || !Array.isArray(payload)) return;
-    const warnings = payload.slice(0, MAX_WARNINGS).flatMap((each: Partial<StatusWarning> | null) => {
-      if (!SHARED_CODES.has(each?.code) || typeof each?.text !== 'string') return [];
-      const cause = typeof each.cause === 'string' ? { cause: each.cause.slice(0, MAX_CHARS) } : {};
-      const key = typeof each.key === 'string' ? { key: each.key.slice(0, MAX_CHARS) } : {};
-      const about = { nodes: [from], ...cause, ...key };
-      return [statusWarning(each.code as WarningCode, each.text.slice(0, MAX_CHARS), about)];
-    });
+    const warnings = hostWarningsIn(from, payload);
     this.#peers.set(from, { warnings, atMs: performance.now() });
     const exit = warnings.find(({ code }) => code === 'DAEMON_EXITED');
     if (!exit || !this.#channel?.recordsExitOf(from)) return;
@@ -177,9 +162,8 @@ export class NodeFaults {
       ...(this.#exit ? [this.#exit] : []),
       ...this.#diskWarnings(),
       ...this.#boundaries.warnings(),
-      ...(this.#certificate ? [this.#certificate] : []),
-      ...this.#units,
-      ...(this.#address ? [this.#address] : []),
+      // Peers take only the first warnings, so a long list must not displace a single one.
+      ...[...this.#watched.values()].sort((one, other) => one.length - other.length).flat(),
     ];
   }
 
