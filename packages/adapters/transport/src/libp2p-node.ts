@@ -32,7 +32,7 @@ const quietLogger: ComponentLogger = { forComponent: () => quiet };
 
 export interface DialOptions {
   readonly signal: AbortSignal;
-  readonly localAddress?: string;
+  readonly localAddress?: string | undefined;
   /** Called with the name of each step of the dial. */
   readonly onProgress?: (step: { readonly type: string }) => void;
 }

@@ -215,7 +215,7 @@ export class Libp2pTransport implements Transport {
       onProgress: ({ type }) => {
         if (type === 'upgrader:encrypt-outbound-connection') onAnswer();
       },
-      ...(localAddress === undefined ? {} : { localAddress }),
+      localAddress,
     });
   }
 

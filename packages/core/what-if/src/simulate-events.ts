@@ -38,7 +38,7 @@ export function simulateEvents(
   nowSeconds: number,
 ): SimulationOutcome {
   const options: SimulateOptions = {
-    ...(request.now === undefined ? {} : { now: request.now }),
+    now: request.now,
     fallbackSeconds: nowSeconds,
     failures: request.failures.map((each) => onNamedNode(readFailure(each), input.configuration)),
     pacemakerCompatible: request.pacemakerCompatible ?? false,

@@ -6,7 +6,7 @@ import type { PlaybackResult } from './playback/play-graph.ts';
 /** The simulated time, and the operations that fail during the simulation. */
 export interface SimulateOptions {
   /** The simulated time, as a string (`-t`). @default the input's `execution-date` */
-  readonly now?: string;
+  readonly now?: string | undefined;
   /** Epoch seconds if neither `now` nor the input gives a time. @default 0 */
   readonly fallbackSeconds?: number;
   readonly failures?: readonly InjectedFailure[];

@@ -90,7 +90,7 @@ export async function startDevCluster(options: DevClusterOptions): Promise<DevCl
       command: join(options.root, 'packages/daemon/dist/bundle/holdfastd'),
       args: ['--config', member.configFile],
     }),
-    ...(options.restartDelayMs === undefined ? {} : { restartDelayMs: options.restartDelayMs }),
+    restartDelayMs: options.restartDelayMs,
   });
   const stop = async (): Promise<void> => {
     supervisor.stopRestarting();

@@ -10,7 +10,7 @@ export interface DevSupervisorOptions {
   /** Returns the command that starts a node's daemon in the foreground. */
   readonly launch: (member: DevMember) => { readonly command: string; readonly args: readonly string[] };
   /** How long a node stays down after it was killed or fenced. @default 8000, which outlasts the tolerance */
-  readonly restartDelayMs?: number;
+  readonly restartDelayMs?: number | undefined;
   readonly onExit?: (member: DevMember, exit: { code: number | null; signal: string | null }) => void;
   readonly onStart?: (member: DevMember, pid: number) => void;
 }

@@ -16,9 +16,9 @@ import { recordIds, StatusEditor } from './status-editor.ts';
 /** Events to apply to a cluster before it is simulated. */
 export interface InjectedEvents {
   /** The value to set for `have-quorum`. */
-  readonly quorum?: string;
+  readonly quorum?: string | undefined;
   /** The value to set for the `have-watchdog` option. */
-  readonly watchdog?: string;
+  readonly watchdog?: string | undefined;
   readonly nodesUp?: readonly string[];
   readonly nodesDown?: readonly string[];
   readonly nodesFail?: readonly string[];

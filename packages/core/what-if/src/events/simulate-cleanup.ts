@@ -10,7 +10,7 @@ import {
 export interface FailureFilter {
   /** Configured ids of primitives and bundles. */
   readonly resources?: readonly string[];
-  readonly node?: string;
+  readonly node?: string | undefined;
 }
 
 /** Returns the cluster as it would be after a cleanup, without the selected failed results and fail counts. */

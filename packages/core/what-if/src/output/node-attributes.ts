@@ -5,7 +5,7 @@ export interface ShownAttribute {
   readonly name: string;
   readonly value: string;
   /** The value expected of a `ping` attribute: the number of hosts times the multiplier. */
-  readonly expected?: number;
+  readonly expected?: number | undefined;
 }
 
 export interface ShownAttributes {
@@ -28,7 +28,7 @@ export function shownAttributes(state: ClusterState): ShownAttributes[] {
       return {
         name,
         value: node.attributes.get(name) ?? '',
-        ...(expected === undefined ? {} : { expected }),
+        expected,
       };
     });
     return [{ node, attributes }];

@@ -18,7 +18,7 @@ export interface ExecuteOptions {
   readonly nowSeconds: number;
   readonly failures: readonly InjectedFailure[];
   /** A node that no device can fence. Actions that wait for its fencing never run. */
-  readonly unfenceable?: string;
+  readonly unfenceable?: string | undefined;
 }
 
 export interface ExecuteContext extends ExecuteOptions {

@@ -56,7 +56,7 @@ export function* settleStepwise(
   unfenceable?: string,
 ): Generator<undefined, Settled> {
   const decisions: Decision[] = [];
-  const playbackOptions = { nowSeconds, failures: [], ...(unfenceable === undefined ? {} : { unfenceable }) };
+  const playbackOptions = { nowSeconds, failures: [], unfenceable };
   let information = input;
   let first: PolicyResult | undefined;
   for (let round = 1; ; round++) {

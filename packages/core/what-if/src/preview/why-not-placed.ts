@@ -7,8 +7,8 @@ export interface RequestedPlacement {
   /** Primitives or bundles, at least one of which should be active on the requested node. */
   readonly resources: readonly string[];
   /** The requested node. If absent, any node except `notOn` qualifies. */
-  readonly node?: string;
-  readonly notOn?: string;
+  readonly node?: string | undefined;
+  readonly notOn?: string | undefined;
 }
 
 /** Returns why none of the resources would settle on the requested node, or undefined if one would. */

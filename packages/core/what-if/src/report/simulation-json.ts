@@ -45,7 +45,7 @@ function resourceToJson(resource: ResourceInstance): object {
     managed,
     maintenance,
     removed,
-    ...(pendingTask === undefined ? {} : { pendingTask }),
+    pendingTask,
     ...(resource.children.length > 0 ? { children: resource.children.map(resourceToJson) } : {}),
   };
 }

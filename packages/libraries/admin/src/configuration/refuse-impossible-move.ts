@@ -8,7 +8,7 @@ import { primitivesIn } from './primitives-in.ts';
 export interface Destination {
   readonly id: string;
   /** The target node. If absent, any node other than `source`. */
-  readonly node?: string;
+  readonly node?: string | undefined;
   readonly source?: string;
 }
 
@@ -30,8 +30,8 @@ export async function refuseImpossibleMove(
   const { whyNotPlaced } = await import('@holdfast/what-if');
   const problem = whyNotPlaced(preview.after, {
     resources: primitivesIn(after, id),
-    ...(node === undefined ? {} : { node }),
-    ...(source === undefined ? {} : { notOn: source }),
+    node,
+    notOn: source,
   });
   if (problem === undefined) return;
   const where = node === undefined ? 'on any other node' : `on ${node}`;

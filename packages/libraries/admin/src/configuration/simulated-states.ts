@@ -27,7 +27,7 @@ export async function withoutFailures(
   const { simulateCleanup: forgetFailures } = await import('@holdfast/what-if');
   return forgetFailures(now, {
     ...(resource === undefined ? {} : { resources: primitivesIn(now.configuration, resource) }),
-    ...(node === undefined ? {} : { node }),
+    node,
   });
 }
 

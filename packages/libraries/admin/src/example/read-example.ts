@@ -9,7 +9,7 @@ export interface Placeholder {
   readonly isEach: boolean;
   /** Whether the value may be omitted, which drops the statements that use it. */
   readonly isOptional: boolean;
-  readonly default?: string;
+  readonly default?: string | undefined;
   /** Description shown to the user. */
   readonly text: string;
 }
@@ -62,7 +62,7 @@ export function readExample(name: string, text: string): Example {
         kind: valueKind(type) ?? fail(line, `unknown value type "${kind}"`),
         isEach: each !== undefined,
         isOptional: none !== undefined,
-        ...(value === undefined ? {} : { default: value }),
+        default: value,
         text: about,
       };
     });

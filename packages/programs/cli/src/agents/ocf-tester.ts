@@ -6,7 +6,7 @@ import { type AgentCall, type AgentProgram, reasonOf } from './agent-program.ts'
 export interface RuleResult {
   readonly rule: string;
   /** The violation; undefined if the agent passed. */
-  readonly problem?: string;
+  readonly problem?: string | undefined;
 }
 
 const REQUIRED_ACTIONS = ['start', 'stop', 'monitor', 'meta-data'];
@@ -151,7 +151,7 @@ export class OcfTester {
   }
 
   #report(rule: string, problem: string | undefined): void {
-    this.#onResult({ rule, ...(problem === undefined ? {} : { problem }) });
+    this.#onResult({ rule, problem });
   }
 }
 

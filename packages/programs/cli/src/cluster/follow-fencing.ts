@@ -26,7 +26,7 @@ export interface FencingRequest {
 export interface FollowOptions {
   readonly log: (line: string) => void;
   /** @default no limit while the fencing is in progress */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
 }
 
 export interface ConfirmedFencing {

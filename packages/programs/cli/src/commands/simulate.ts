@@ -157,7 +157,7 @@ export class Simulate extends HoldfastCommand {
         allActions: flags['all-actions'],
         now: flags.time,
         events: {
-          ...(flags.quorum === undefined ? {} : { quorum: flags.quorum }),
+          quorum: flags.quorum,
           nodesUp: flags['node-up'],
           nodesDown: flags['node-down'],
           nodesFail: flags['node-fail'],
@@ -166,7 +166,7 @@ export class Simulate extends HoldfastCommand {
           ticketsRevoked: flags['ticket-revoke'],
           ticketsStandby: flags['ticket-standby'],
           ticketsActivated: flags['ticket-activate'],
-          ...(flags.watchdog === undefined ? {} : { watchdog: flags.watchdog }),
+          watchdog: flags.watchdog,
         },
         failures: flags['op-fail'],
         save: {

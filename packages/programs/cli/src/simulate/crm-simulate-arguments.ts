@@ -87,8 +87,8 @@ function eventsOf(values: Values): SimulationRequest['events'] {
   const quorum = values.get('quorum')?.at(-1);
   const watchdog = values.get('watchdog')?.at(-1);
   return {
-    ...(quorum === undefined ? {} : { quorum }),
-    ...(watchdog === undefined ? {} : { watchdog }),
+    quorum,
+    watchdog,
     nodesUp: all('node-up'),
     nodesDown: all('node-down'),
     nodesFail: all('node-fail'),

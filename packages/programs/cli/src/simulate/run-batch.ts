@@ -36,7 +36,7 @@ export function runBatch({ folder, out, nowSeconds }: BatchOptions): BatchResult
       const texts = simulateDocument(document, {
         fallbackSeconds: nowSeconds,
         pacemakerCompatible: true,
-        ...(now === undefined ? {} : { now }),
+        now,
       });
       writeFileSync(join(out, `${name}.summary`), texts.summary);
       writePrivateFile(join(out, `${name}.exp`), texts.graph);

@@ -168,7 +168,7 @@ export class Daemon {
         },
       },
       logger,
-      ...(joinTimeoutMs === undefined ? {} : { joinTimeoutMs }),
+      joinTimeoutMs,
       ...(notifyStatus ? { notifyStatus } : {}),
       log: (level, event, message) => this.#log(level, event, message),
       isStopping: () => this.#stopping,

@@ -29,7 +29,7 @@ export interface MemberLifecycleOptions {
   /** Logger for the joiner's transport, which exists before the node does. */
   readonly logger: DaemonLogger;
   /** @default the default of `joinByToken` */
-  readonly joinTimeoutMs?: number;
+  readonly joinTimeoutMs?: number | undefined;
   readonly notifyStatus?: (status: string) => void;
   readonly log: (level: LogRecord['level'], event: string, message: string) => void;
   readonly isStopping: () => boolean;

@@ -38,9 +38,9 @@ export interface ProblemView {
   readonly level: ProblemLevel;
   readonly text: string;
   /** When the problem began, in epoch milliseconds. */
-  readonly sinceMs?: number;
-  readonly atMs?: number;
-  readonly cause?: string;
+  readonly sinceMs?: number | undefined;
+  readonly atMs?: number | undefined;
+  readonly cause?: string | undefined;
   /** What to do or to check before `help` is run. It must be shown with that command. */
   readonly condition?: string;
   /** A suggested command that addresses the problem. */

@@ -30,9 +30,9 @@ export function viewProblems(problems: readonly Problem[], status: StatusReport)
     return {
       level,
       text: [sentenceOf(problem), advice].filter(Boolean).join(' '),
-      ...(sinceMs === undefined ? {} : { sinceMs }),
-      ...(atMs === undefined ? {} : { atMs }),
-      ...(cause === undefined ? {} : { cause }),
+      sinceMs,
+      atMs,
+      cause,
       ...viewHelp(help, remedy),
       ...viewAction(problem.needsQuorum ? undefined : remedy, status),
       ...viewRunbook(problem.code),

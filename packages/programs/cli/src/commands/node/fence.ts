@@ -30,7 +30,7 @@ export class NodeFence extends PreviewableCommand {
         {
           // Progress goes only to a terminal. Other readers, such as the dashboard, need only the result.
           log: (line) => process.stderr.isTTY && this.logToStderr(line),
-          ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout }),
+          timeoutMs: flags.timeout,
         },
       );
       const verb = flags.off ? 'powered off' : 'reset';

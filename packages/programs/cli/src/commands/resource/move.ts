@@ -65,7 +65,7 @@ export class ResourceMove extends ResourceCommand {
       throw new HoldfastError('USAGE', { problem: `${id} is not running: specify a node` });
     const target = {
       id,
-      ...(node === undefined ? {} : { node }),
+      node,
       ...(source ? { source } : {}),
     };
     let before: readonly Statement[] = [];
