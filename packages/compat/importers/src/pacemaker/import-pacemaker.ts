@@ -1,10 +1,34 @@
 import { isMemberName } from '@holdfast/model';
 import { importCorosync } from '../corosync/import-corosync.ts';
-import type { Outcome } from '../import-result.ts';
-import { type ForeignFile, ImportReport, type ImportResult, type MachineSettings } from '../import-result.ts';
+import {
+  type ForeignFile,
+  ImportReport,
+  type ImportResult,
+  type MachineSettings,
+  type Outcome,
+} from '../import-result.ts';
 import { importCib, readCib } from './import-cib.ts';
-import { reportEnvironment } from './import-environment.ts';
 import { readSbd, reportSbd } from './import-sbd.ts';
+import { linesOf } from './shell-variables.ts';
+
+/** The variables that configure Pacemaker's own daemons and their debugging. */
+const OWN_VARIABLE = /^(PCMK_|VALGRIND_OPTS$|G_SLICE$|MALLOC_)/;
+
+/** Reports the variables that Pacemaker's agents inherited. The values are omitted, because they may be passwords. */
+function reportEnvironment({ name: file, text }: ForeignFile, list: ImportReport): void {
+  for (const { line, key } of linesOf(text)) {
+    if (key === '') list.add('dropped', file, line, 'this line', 'not an assignment, and it is not run');
+    else if (OWN_VARIABLE.test(key)) list.add('dropped', file, line, key, 'applies only to Pacemaker itself');
+    else
+      list.add(
+        'changed',
+        file,
+        line,
+        key,
+        'if agents need it, add it to "agentEnvironment" in each holdfast.json',
+      );
+  }
+}
 
 /** The configuration files of a Pacemaker/Corosync cluster. */
 export interface PacemakerFiles {

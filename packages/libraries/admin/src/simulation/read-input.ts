@@ -6,6 +6,7 @@ import {
   changeToJson,
   diffConfigurations,
   HoldfastError,
+  type NodeState,
   withRecordsOf,
   withRecordsRenamed,
 } from '@holdfast/model';
@@ -14,9 +15,23 @@ import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { readInput } from '../configuration/read-input.ts';
 import { resolveHostNames } from '../configuration/resolve-host-names.ts';
 import type { DisplayReader } from '../reading/display-reader.ts';
-import { assumedAlone } from './assumed-input.ts';
 import type { SimulationRequest } from './simulation-request.ts';
 import { withLocalTime } from './with-local-time.ts';
+
+const DOWN = { inCcm: 'false', crmd: 'offline', join: 'down', expected: 'down' } as const;
+
+/** Completes a node's own copy, which lacks the state of the others: they are assumed down, and the node quorate. */
+function assumedAlone(own: ClusterInformation, self: string): ClusterInformation {
+  const nodes = own.status.nodes.map(
+    (node): NodeState => (node.name === self ? node : { ...node, ...DOWN, transientAttributes: [] }),
+  );
+  const header = {
+    ...own.header,
+    'have-quorum': '1',
+    'dc-uuid': nodes.find(({ name }) => name === self)?.id ?? self,
+  };
+  return { ...own, header, status: { ...own.status, nodes } };
+}
 
 /** The cluster state to simulate. */
 export interface SimulationInput {

@@ -1,8 +1,7 @@
 import { describeUnitRisks } from '@holdfast/admin';
-import type { NodeReport } from '@holdfast/client';
+import type { AgentsReport, NodeReport } from '@holdfast/client';
 import { assess } from '@holdfast/health';
 import { clockSkews, MAX_CLOCK_SKEW_MS } from '@holdfast/protocol';
-import { checkAgentFiles } from './check-agent-files.ts';
 import { type CheckInput, type Finding, finding, good, listOf } from './finding.ts';
 
 /** Confirms that all nodes are online, or names the absent and silent ones that the status has no problem for. */
@@ -82,4 +81,18 @@ export function checkUnits({ machines }: CheckInput): Finding[] {
     ...finding('UNIT_UNCONTROLLED', text, action),
     level: 'advice',
   }));
+}
+
+/** Reports the agents whose metadata cannot be read, with one finding for all nodes that have the same problem. */
+function checkAgentFiles({ unreadable = [] }: Pick<AgentsReport, 'unreadable'> = {}): Finding[] {
+  const alike = Map.groupBy(unreadable, ({ agent, problem }) => `${agent} ${problem}`);
+  return [...alike.values()].map((all) => {
+    const { agent, problem, cannotRun } = all[0]!;
+    const nodes = all.map(({ node }) => node).sort();
+    const what = cannotRun ? `${agent} cannot run` : `the metadata of ${agent} cannot be read`;
+    return {
+      ...finding('AGENT_BROKEN', `${what} on ${nodes.join(', ')}: ${problem}`),
+      level: cannotRun ? 'problem' : 'advice',
+    };
+  });
 }
