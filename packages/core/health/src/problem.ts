@@ -87,8 +87,8 @@ const NAME_END = /(?<=[\s,;()])|(?=[\s,;()])|(?<=:) |:(?= )/;
 
 /** Merges problems that differ only in their subject. The cause and the remedy of the first stand for all. */
 export function mergeProblems(problems: readonly Problem[]): Problem[] {
-  const groups = Map.groupBy(problems, ({ subjects: [subject], level, text, cause, retry, help }) => {
-    if (subject === undefined) return `${level} ${text}`;
+  const groups = Map.groupBy(problems, ({ subjects: [subject], code, level, text, cause, retry, help }) => {
+    if (subject === undefined) return `${code} ${level} ${text}`;
     const generic = (words = '') => words.split(NAME_END).map((word) => (word === subject ? '*' : word));
     return JSON.stringify([level, text, generic(cause), retry, generic(help)]);
   });

@@ -174,7 +174,7 @@ export const FINDINGS = {
     source: 'status',
     level: 'warning',
     meaning: '`unsafe-recovery` is set. Without fencing, resources may run twice.',
-    remedy: 'Configure fencing, and turn `unsafe-recovery` off.',
+    remedy: 'Turn `unsafe-recovery` off once the cluster has fencing.',
     checkSubject: 'fencing',
   },
   WITNESS_OBJECT_UNUSABLE: {

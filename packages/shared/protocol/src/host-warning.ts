@@ -1,3 +1,4 @@
+import { codec } from '@holdfast/model';
 import { findingRow } from './finding-catalogue.ts';
 import { type Remedy, type StatusWarning, statusWarning, type WarningCode } from './status-warning.ts';
 
@@ -11,6 +12,10 @@ export interface HostWarning extends StatusWarning {
 export const MAX_HOST_WARNINGS = 20;
 const MAX_CHARS = 600;
 const MAX_ARGUMENTS = 20;
+const RESOURCES = codec.list(codec.string(1, MAX_CHARS), 100);
+/** A later time could not be formatted. */
+const TIME = codec.where(codec.count, (ms) => ms < 2 ** 48);
+const TIMES = codec.list(TIME, 10);
 
 type Unchecked<T> = Partial<Record<keyof T, unknown>>;
 
@@ -28,7 +33,15 @@ export function hostWarningsIn(
     const fact = sent.fact ?? sent.text;
     if (typeof code !== 'string' || !findingRow(code)?.isOfHost || typeof fact !== 'string') return [];
     const remedy = remedyIn(sent.remedy ?? {});
-    const about = { nodes: [from], ...textsIn(sent, ['key', 'cause', 'advice']), ...(remedy && { remedy }) };
+    const { resources, timesMs, atMs } = sent;
+    const about = {
+      nodes: [from],
+      ...textsIn(sent, ['key', 'cause', 'advice']),
+      ...(remedy && { remedy }),
+      ...(codec.accepts(RESOURCES, resources) && { resources }),
+      ...(codec.accepts(TIMES, timesMs) && { timesMs }),
+      ...(codec.accepts(TIME, atMs) && { atMs }),
+    };
     return {
       ...statusWarning(code as WarningCode, fact.slice(0, MAX_CHARS), about),
       ...textsIn(sent, ['manyText']),

@@ -13,6 +13,11 @@ test('a warning reaches the other nodes with its fact, advice and remedy', () =>
   expect(hostWarningsIn('n2', JSON.parse(JSON.stringify([MOVED])))).toEqual([MOVED]);
 });
 
+test('a warning keeps its resources and times, from which its incident takes its identity', () => {
+  const sent = { ...MOVED, resources: ['web'], atMs: 5, timesMs: [5] };
+  expect(hostWarningsIn('n2', [sent])).toEqual([sent]);
+});
+
 test('a node speaks only for its own host', () => {
   const sent = [{ ...MOVED, nodes: ['n3'], level: 'critical' }, statusWarning('NO_QUORUM', 'No quorum.')];
   expect(hostWarningsIn('n2', sent)).toEqual([MOVED]);

@@ -48,14 +48,15 @@ const TESTS = [
  * the results of the tests. Has no side effects.
  */
 export function checkCluster(input: CheckInput): Finding[] {
-  const findings = [
-    ...assess(input.status).problems.flatMap(findingsOf),
-    ...TESTS.flatMap((test) => test(input)),
-  ];
+  const tested = TESTS.flatMap((test) => test(input));
+  // The status does not know that a device exists, and would advise adding one.
+  const isDisabled = tested.some(({ code }) => code === 'FENCING_DISABLED');
+  const problems = assess(input.status).problems.filter(({ code }) => code !== 'NO_FENCING' || !isDisabled);
+  const findings = [...problems.flatMap((each) => findingsOf(each, input)), ...tested];
   return CHECK_SUBJECTS.flatMap((subject) => findings.filter((each) => each.subject === subject));
 }
 
-function findingsOf(problem: Problem): Finding[] {
+function findingsOf(problem: Problem, { status }: CheckInput): Finding[] {
   const { code, level, warning, advice, help, needsQuorum } = problem;
   const row = findingRow(code);
   if (row?.checkSubject === undefined || row.isRetested) return [];
@@ -63,7 +64,14 @@ function findingsOf(problem: Problem): Finding[] {
   const prefix = code === 'NO_QUORUM' && !warning ? 'no quorum: ' : '';
   const text = [`${prefix}${sentenceOf(problem)}`, explanationOf(problem)].filter(Boolean).join(': ');
   const action = needsQuorum ? [advice, help].filter(Boolean).join(' ') : nextStepOf(problem);
-  return [{ ...finding(code as CheckCode, text, action || undefined), level: checkLevel(level) }];
+  // Beside fencing, the option endangers no data.
+  const isHarmless = code === 'UNSAFE_RECOVERY' && status.fencing.configured;
+  return [
+    {
+      ...finding(code as CheckCode, text, action || undefined),
+      level: isHarmless ? 'advice' : checkLevel(level),
+    },
+  ];
 }
 
 function checkAlerts({ alerts }: CheckInput): Finding[] {

@@ -97,6 +97,20 @@ describe('cluster check', () => {
     );
   });
 
+  test.each([
+    ['NO_FENCING', { configured: false }, ['problem FENCING_DISABLED']],
+    [
+      'UNSAFE_RECOVERY',
+      { unsafe: true },
+      ['advice UNSAFE_RECOVERY', 'advice FENCING_UNTESTED', 'advice FENCING_UNTESTED'],
+    ],
+  ] as const)('knows of the fence device when the status reports %s', (code, fencing, expected) => {
+    const status = { ...statusOf([LINK], fencing), ...warningFields([statusWarning(code, 'A fact.')]) };
+    const findings = checkCluster({ status, machines: { machines: [], unheard: [] } });
+    const shown = findings.filter(({ subject }) => subject === 'fencing');
+    expect(shown.map((each) => `${each.level} ${each.code}`)).toEqual(expected);
+  });
+
   test('names the node on which Redis lacks a persistence setting', () => {
     const findings = found([
       machine('a'),

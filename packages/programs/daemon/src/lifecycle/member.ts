@@ -82,7 +82,8 @@ export class Member implements MeasuredMember {
     this.#runners = this.#createRunners();
     this.seen = createDaemonView({ first, core, agents: this.#runners.agents, request });
     const parts = { core, seen: this.seen, network: this.network, runners: this.#runners, early: this.early };
-    this.services = offerServices(options, { ...parts, addresses: this.#addresses, request });
+    const unguarded = () => this.observers.unguarded();
+    this.services = offerServices(options, { ...parts, addresses: this.#addresses, unguarded, request });
     this.privateParameters = new PrivateParameters((query) => this.services.agents.ofCluster(query));
     this.costs = this.#createCostCheck();
     this.#policy = this.#createPolicyThread();

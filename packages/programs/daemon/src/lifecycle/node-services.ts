@@ -1,6 +1,6 @@
 import type { EarlyWarningMonitor } from '@holdfast/early-warning';
 import type { ClusterNode } from '@holdfast/node';
-import { type DaemonView, HISTORY_PROTOCOL } from '@holdfast/protocol';
+import { type DaemonView, HISTORY_PROTOCOL, type UnitRisk } from '@holdfast/protocol';
 import type { AddressBook } from '../addresses/address-book.ts';
 import { AgentDirectory } from '../agents/agent-directory.ts';
 import { DatabaseSetup } from '../agents/database-setup.ts';
@@ -25,6 +25,7 @@ export interface ServedNode {
   readonly runners: Runners;
   readonly early: EarlyWarningMonitor;
   readonly addresses: AddressBook;
+  readonly unguarded: () => readonly UnitRisk[];
   /** Sends a request to the node core. */
   readonly request: DaemonView['request'];
 }
@@ -33,7 +34,7 @@ export type NodeServices = ReturnType<typeof offerServices>;
 
 /** Creates the features that run requests on any node. Each registers its own protocol. */
 export function offerServices({ adapters, configuration, first, history }: MemberOptions, node: ServedNode) {
-  const { core, seen, network, runners, early, addresses } = node;
+  const { core, seen, network, runners, early, addresses, unguarded } = node;
   const { services } = network;
   const others = () => network.otherNames();
   const applied = () => core.configuration()?.configuration;
@@ -52,6 +53,7 @@ export function offerServices({ adapters, configuration, first, history }: Membe
           network,
           early,
           addresses,
+          unguarded,
         }),
       secrets: async () => {
         const current = applied();

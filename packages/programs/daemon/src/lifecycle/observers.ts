@@ -9,6 +9,7 @@ import {
   DRILL_PROTOCOL,
   type StatusReport,
   type StatusWarning,
+  type UnitRisk,
   warningFields,
   warningsOf,
 } from '@holdfast/protocol';
@@ -51,6 +52,8 @@ export class Observers {
   readonly drills: DrillCoordinator;
   readonly incidents: IncidentManager;
   readonly readiness: ReadinessWatcher;
+  /** Returns the units whose guards cannot be written. */
+  readonly unguarded: () => readonly UnitRisk[];
   /** Each observer, with the name under which its exceptions are reported. */
   readonly #all: readonly (readonly [string, Observer])[];
   readonly #options: MemberOptions;
@@ -113,9 +116,10 @@ export class Observers {
       onOutage: (outage) => this.incidents.reportOutage(outage),
     });
     const onReadinessError = (error: unknown) => options.faults.report(READINESS, error);
+    this.unguarded = () => guards?.failures ?? [];
     const units: UnitWatcher = new UnitWatcher({
       seen,
-      unguarded: () => guards?.failures ?? [],
+      unguarded: this.unguarded,
       query: () => systemctlQuery(runner, CHECK_TIMEOUT_MS),
       onRisks: (warnings) => options.faults.setWarnings('UNIT_UNCONTROLLED', warnings),
       onUpgrade: () => void this.readiness.publish().catch(onReadinessError),

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { type Configuration, hostOfAddress } from '@holdfast/model';
 import type { ProcessRunner } from '@holdfast/ports';
-import type { LinkQuality, MachineFacts } from '@holdfast/protocol';
+import type { LinkQuality, MachineFacts, UnitRisk } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
 import { peersBehindSmallMtu, peersWithoutDatagrams } from '../peers/member-reach.ts';
@@ -19,6 +19,7 @@ export interface MachineFactSources {
   readonly applied: () => Configuration | undefined;
   readonly missing: (agents: readonly string[]) => Promise<readonly string[]>;
   readonly runner: ProcessRunner;
+  readonly unguarded: () => readonly UnitRisk[];
   readonly network: Pick<PeerNetwork, 'connections'>;
   readonly early: { linkQuality(): readonly LinkQuality[] };
   readonly addresses: { readonly unrecorded: readonly string[] | undefined };
@@ -46,7 +47,9 @@ export async function machineFacts(
       .flatMap(({ peer, link, state }) => (state === 'lossy' ? { peer, link } : [])),
     missing,
     ...(redisRisks.length > 0 && { redisRisks }),
-    ...(unitRisks && { unitRisks }),
+    ...(unitRisks && {
+      unitRisks: [...unitRisks, ...sources.unguarded().filter(({ agent }) => agents.includes(agent))],
+    }),
   };
 }
 
