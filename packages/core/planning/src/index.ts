@@ -35,6 +35,6 @@ export {
 } from './schedule/computation-schedule.ts';
 export type { DelayedRestarts } from './schedule/delayed-restarts.ts';
 export { FailoverPreparation } from './schedule/failover-preparation.ts';
-export { hasSamePlacement, mattersForPlacement } from './schedule/placement-attributes.ts';
+export { mattersForPlacement } from './schedule/placement-attributes.ts';
 export { PolicyEngineWarmup } from './schedule/policy-engine-warmup.ts';
 export { type PlannedRetry, StartRetries } from './schedule/start-retries.ts';

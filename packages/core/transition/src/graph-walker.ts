@@ -124,6 +124,10 @@ export class GraphWalker {
     return this.#entries.get(id)?.synapse.action;
   }
 
+  actions(): GraphAction[] {
+    return [...this.#entries.values()].map(({ synapse }) => synapse.action);
+  }
+
   /** Returns whether any waiting or in-flight action satisfies `matches`. */
   hasOpen(matches: (action: GraphAction) => boolean): boolean {
     for (const { state, synapse } of this.#entries.values()) {

@@ -10,7 +10,6 @@ import type { Configuration } from '@holdfast/model';
 import { declaredFailureIn } from '@holdfast/operations';
 import {
   FailoverPreparation,
-  hasSamePlacement,
   type PlannerView,
   type RunningTransitions,
   TransitionSchedule,
@@ -277,7 +276,7 @@ export class Leadership {
       this.#memberVersion = state.memberVersion;
       if (this.#configIndex !== state.configIndex) {
         const { configuration } = state.configuration;
-        if (!this.#planned || !hasSamePlacement(this.#planned, configuration)) this.schedule.reconfigured();
+        this.schedule.reconfigured(this.#planned, configuration);
         this.#planned = configuration;
       }
       this.#configIndex = state.configIndex;

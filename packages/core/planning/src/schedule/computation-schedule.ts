@@ -1,13 +1,18 @@
 import type { Log, ReadOnlyNode } from '@holdfast/cluster-state';
+import type { Configuration } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { CauseType } from '@holdfast/protocol';
 import { type GraphWalker, isProbe } from '@holdfast/transition';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
+import { reachOf } from './change-reach.ts';
+import { hasSamePlacement } from './placement-attributes.ts';
+
+type Walker = Pick<GraphWalker, 'phase' | 'abort' | 'abortExcept' | 'hasOpen'>;
 
 /** The transitions in progress, which the schedule may abort. */
 export interface RunningTransitions {
   readonly id: string;
-  readonly walks: readonly { readonly walker: Pick<GraphWalker, 'abort' | 'abortExcept' | 'hasOpen'> }[];
+  readonly walks: readonly { readonly walker: Walker }[];
   /** The starts that the start gate has refused. */
   readonly refused: { clear(): void };
 }
@@ -92,39 +97,77 @@ export class TransitionSchedule {
   invalidate(reason: string, type: CauseType = 'other'): void {
     this.#note(reason, type);
     this.#onlyProbes = false;
-    for (const { walker } of this.#current.walks) walker.abort();
+    for (const { walker } of this.#current.walks) this.#abort(walker, reason);
+  }
+
+  #abort(walker: Walker, reason: string): void {
+    this.#logAbort(walker, reason);
+    walker.abort();
+  }
+
+  #logAbort({ phase }: Walker, reason: string): void {
+    if (phase === 'running')
+      this.#log('debug', 'transition-aborted', reason, { transition: this.#current.id });
   }
 
   /** Handles an unexpected probe result. The remaining probes continue, so that all results are evaluated together. */
   unexpectedProbeResult(reason: string): void {
     if (!this.#outdated) this.#onlyProbes = true;
     this.#note(reason, 'operation');
-    for (const { walker } of this.#current.walks) walker.abortExcept(isProbe);
+    for (const { walker } of this.#current.walks) {
+      this.#logAbort(walker, reason);
+      walker.abortExcept(isProbe);
+    }
   }
 
   #note(reason: string, type: CauseType): void {
-    const { walks, id } = this.#current;
-    if (!this.#outdated && walks.length > 0)
-      this.#log('debug', 'transition-aborted', reason, { transition: id });
     this.#outdated = true;
     this.#urgent = true;
     this.causes.note(reason, type);
-    if (walks.length > 0) this.scheduleLookahead();
+    if (this.#current.walks.length > 0) this.scheduleLookahead();
   }
 
-  /** Handles a configuration change. Changes in quick succession are batched into one transition. */
-  reconfigured(): void {
+  /**
+   * Handles a configuration change. Changes in quick succession are batched into one transition. A transition goes on if
+   * the change can affect none of its remaining actions.
+   */
+  reconfigured(before: Configuration | undefined, after: Configuration): void {
+    if (before && hasSamePlacement(before, after)) return;
+    const reason = 'the configuration changed';
     const urgent = this.#urgent;
-    this.invalidateAndRetry('the configuration changed', 'configuration');
+    this.#allowRetries();
+    this.#note(reason, 'configuration');
     this.#urgent = urgent;
+    this.#onlyProbes = false;
+    const { walks } = this.#current;
+    const reach =
+      before && walks.length > 0 ? reachOf(before, after, this.#context.replica.facts) : undefined;
+    for (const { walker } of walks)
+      if (!reach || walker.phase !== 'running' || walker.hasOpen(reach)) this.#abort(walker, reason);
+  }
+
+  /**
+   * Aborts the transitions that still run, because there is other work. That must not wait for their end, and nodes refuse
+   * their commands once a newer transition has begun (rule 7).
+   */
+  makeWay(): void {
+    for (const { walker } of this.#current.walks) {
+      if (walker.phase !== 'running') continue;
+      this.#abort(walker, 'other resources need a transition');
+      this.scheduleLookahead();
+    }
   }
 
   /** Like `invalidate`, but also resets the backoff, so that failed actions may be retried at once. */
   invalidateAndRetry(reason: string, type?: CauseType): void {
+    this.#allowRetries();
+    this.invalidate(reason, type);
+  }
+
+  #allowRetries(): void {
     this.#runsWithoutProgress = 0;
     this.#notBeforeMs = 0;
     this.#current.refused.clear();
-    this.invalidate(reason, type);
   }
 
   /** Handles the loss or fencing of a node. Its recovery does not wait for the operations in flight. */
@@ -207,7 +250,11 @@ export class TransitionSchedule {
     if (this.#current.walks.length === 0) {
       this.#lookaheadAtMs = NEVER;
       this.#lookaheadDelayMs = LOOKAHEAD_DELAY_MS;
-    } else if (this.#outdated) this.scheduleLookahead();
+    } else if (this.#outdated) {
+      // A recovery that is aborted at every step must not wait longer at each, merely because other work is slow.
+      if (progress > 0) this.#lookaheadDelayMs = LOOKAHEAD_DELAY_MS;
+      this.scheduleLookahead();
+    }
     if (complete) {
       this.#runsWithoutProgress = 0;
       if (hadActions) this.#current.refused.clear();
@@ -229,7 +276,7 @@ export class TransitionSchedule {
 
   /** Schedules a lookahead, because something has changed while a transition is still in progress. */
   scheduleLookahead(): void {
-    if (this.#lookaheadAtMs === NEVER) this.#lookaheadAtMs = this.#context.nowMs + this.#lookaheadDelayMs;
+    this.#lookaheadAtMs = Math.min(this.#lookaheadAtMs, this.#context.nowMs + this.#lookaheadDelayMs);
   }
 
   /** Whether it is time to compute what need not wait: fencing, and actions independent of those in flight. */

@@ -218,6 +218,7 @@ export class ActionDispatcher {
       this.#fail(walker, action, 'the node is no longer available');
       return;
     }
+    this.#current.notifications.sent(action);
     this.commands.send(node, incarnation, this.#transition, this.#ownership.previous.addTo(action));
   }
 

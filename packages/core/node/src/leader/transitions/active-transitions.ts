@@ -1,6 +1,6 @@
 import type { GraphAction } from '@holdfast/model';
 import type { CommandResult } from '@holdfast/protocol';
-import { ActionDelays, type GraphWalker, InFlightCounts } from '@holdfast/transition';
+import { ActionDelays, DeliveredNotifications, type GraphWalker, InFlightCounts } from '@holdfast/transition';
 import type { Uses } from '../../node-context.ts';
 
 type Context = Uses<'outbox' | 'replica'>;
@@ -25,6 +25,7 @@ export class ActiveTransitions {
   /** In-flight counts shared by all transitions, so that limits apply to their total. */
   readonly counts = new InFlightCounts();
   readonly delays = new ActionDelays();
+  readonly notifications: DeliveredNotifications;
   /** Number of the most recently started transition. */
   number = 0;
   /** The highest number issued in this term, to a transition or a barrier. */
@@ -37,6 +38,11 @@ export class ActiveTransitions {
 
   constructor(context: Context) {
     this.#context = context;
+    const { replica } = context;
+    this.notifications = new DeliveredNotifications({
+      cloneOf: (id) => replica.facts.primitives.get(id)?.parents[0] ?? id,
+      incarnationOf: (node) => replica.state.members.get(node)?.incarnation,
+    });
   }
 
   get id(): string {
@@ -72,9 +78,16 @@ export class ActiveTransitions {
     return this.walks.flatMap(({ walker }) => walker.inFlightActions());
   }
 
-  /** Returns the actions in flight, and those that will be sent once their `start-delay` has passed. */
-  underWay(): readonly GraphAction[] {
-    return [...this.inFlight(), ...this.walks.flatMap(({ walker }) => walker.delayedActions())];
+  /**
+   * Returns the actions that a concurrent transition must stay clear of: those in flight or delayed, and all actions of a
+   * transition that was not aborted, because it has gone on while the concurrent one was computed.
+   */
+  reserved(): readonly GraphAction[] {
+    return this.walks.flatMap(({ walker }) =>
+      walker.phase === 'running'
+        ? walker.actions()
+        : [...walker.inFlightActions(), ...walker.delayedActions()],
+    );
   }
 
   /** Maps each waiting action to an action under way that it waits for. */

@@ -1,5 +1,5 @@
 import { sentByLostNodes, type TimedPart } from '@holdfast/cluster-state';
-import type { ClusterInformation } from '@holdfast/model';
+import type { ActionGraph, ClusterInformation, GraphAction } from '@holdfast/model';
 import {
   activeRetired,
   type DelayedRestarts,
@@ -40,9 +40,9 @@ const KEPT = 10;
 const MAX_WALKS = 8;
 
 /**
- * Computes transitions with the policy engine, one at a time, and executes them. A change aborts a transition by
- * dropping its actions that have not started. The next transition waits for the actions in flight, except for its part
- * that is independent of them.
+ * Computes transitions with the policy engine, one at a time, and executes them. A change aborts the transitions
+ * that it can affect, by dropping their actions that have not started. The next transition waits for the actions in
+ * flight, except for its part that is independent of them.
  */
 export class TransitionPlanner implements PlannerView {
   readonly kept: KeptTransition[] = [];
@@ -267,8 +267,11 @@ export class TransitionPlanner implements PlannerView {
     const { current, schedule, planned } = this.#parts;
     const fences = planned.fenceEarly(answer);
     const mayBegin = !schedule.hasPendingChanges && this.#walks.length < MAX_WALKS;
-    const part = mayBegin && this.#planning.executable(computing.input, answer, current.underWay());
-    if (part && part.synapses.length > 0) this.#start(computing, answer, part);
+    const reserved = mayBegin ? current.reserved() : [];
+    const part = mayBegin && this.#planning.executable(computing.input, answer, reserved);
+    const hasPart = part && part.synapses.length > 0;
+    if (hasPart || (mayBegin && hasOtherWork(answer.graph, reserved))) schedule.makeWay();
+    if (hasPart) this.#start(computing, answer, part);
     else if (fences) this.#keep(++current.newest, computing, answer);
   }
 
@@ -277,6 +280,7 @@ export class TransitionPlanner implements PlannerView {
     const number = ++current.newest;
     this.#keep(number, computing, answer);
     if (this.#walks.length === 0) current.delays.retain(graph);
+    current.notifications.retain(graph, this.#walks.length > 0);
     current.delays.isUrgent = this.#hasDeadline(answer);
     // A concurrent transition has only some of the probes, so it cannot show that a node is fully probed.
     const survey =
@@ -369,4 +373,10 @@ export class TransitionPlanner implements PlannerView {
     this.#context.outbox.emit({ kind: 'compute', token, input });
     return token;
   }
+}
+
+/** Returns whether a plan acts on a resource that none of these actions concerns. */
+function hasOtherWork({ synapses }: ActionGraph, actions: readonly GraphAction[]): boolean {
+  const known = new Set(actions.map(({ resource }) => resource?.id));
+  return synapses.some(({ action }) => action.resource !== undefined && !known.has(action.resource.id));
 }

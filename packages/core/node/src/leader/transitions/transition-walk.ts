@@ -39,7 +39,8 @@ export class TransitionWalk implements ActiveTransition {
   readonly #promotesAgain: boolean;
   readonly #started = new Set<string>();
   #progress = 0;
-  #hasWaited = false;
+  /** Whether it has waited for a delay or delivered a notification. The next transition repeats neither. */
+  #hasPrepared = false;
 
   constructor(context: Context, parts: WalkParts, plan: { number: number; graph: PolicyAnswer['graph'] }) {
     const { number, graph } = plan;
@@ -75,11 +76,25 @@ export class TransitionWalk implements ActiveTransition {
     const { nowMs, timers } = this.#context;
     timers.follow('transition', walker);
     if (walker.nextDeadlineMs() <= nowMs) this.#expire();
-    const forMembers = walker
-      .next(nowMs)
-      .filter((action) => action.kind !== 'cluster' || !this.#clusterAction(action));
+    const forMembers = this.#nextActions().filter(
+      (action) => action.kind !== 'cluster' || !this.#clusterAction(action),
+    );
     this.#dispatcher.dispatch(walker, forMembers);
-    this.#hasWaited ||= walker.delayedActions().length > 0;
+    this.#hasPrepared ||= walker.delayedActions().length > 0;
+  }
+
+  /** Returns the actions that can start. A notification that an aborted transition has delivered completes at once. */
+  #nextActions(): GraphAction[] {
+    const { notifications } = this.#parts.current;
+    const actions: GraphAction[] = [];
+    for (let hasSkipped = true; hasSkipped; ) {
+      hasSkipped = false;
+      for (const action of this.walker.next(this.#context.nowMs)) {
+        if (notifications.has(action)) hasSkipped = this.walker.complete(action.id, true);
+        else actions.push(action);
+      }
+    }
+    return actions;
   }
 
   received(from: string, actions: readonly number[]): void {
@@ -98,7 +113,11 @@ export class TransitionWalk implements ActiveTransition {
     if ((done && !REPEATABLE.has(action.operation)) || isConclusiveProbe) this.#progress++;
     if (action.operation === 'start' && action.resource && result.outcome !== 'refused')
       this.#started.add(action.resource.id);
-    walker.complete(result.action, done);
+    const isNew = walker.complete(result.action, done);
+    if (isNew && done && action.operation === 'notify') {
+      this.#parts.current.notifications.add(action);
+      this.#hasPrepared = true;
+    }
     if (done) return;
     const text = `${action.operationKey} on ${from}: ${result.outcome} (${result.reason ?? result.rcCode})`;
     if (isConclusiveProbe) schedule.unexpectedProbeResult(text);
@@ -132,8 +151,8 @@ export class TransitionWalk implements ActiveTransition {
       });
     if (this.#promotesAgain && phase === 'complete')
       this.#parts.schedule.invalidate('an instance was promoted again', 'operation');
-    // A transition that was aborted while it waited for a delay is no reason for a backoff.
-    const progress = this.#progress + (this.#hasWaited && failed === 0 ? 1 : 0);
+    // A transition that was aborted during its preparations is no reason for a backoff.
+    const progress = this.#progress + (this.#hasPrepared && failed === 0 ? 1 : 0);
     return { complete: phase === 'complete', hadActions: size > 0, progress };
   }
 
