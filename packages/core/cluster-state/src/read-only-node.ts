@@ -90,10 +90,19 @@ export interface ReadOnlyNode extends NodeClock {
   readonly availability: { readonly isLocal: boolean };
 }
 
+interface OwnInstance {
+  readonly id: string;
+  /** Whether the service is down. Its history says who owns it, and need not show that. */
+  readonly isDown: boolean;
+  /** What a node without quorum does about that. */
+  readonly outage: string | undefined;
+  toReport(): ResourceHistory;
+}
+
 /** The operation histories and transient attributes of this node. */
 export interface OwnRecords {
   readonly slots: {
-    all(): Iterable<{ readonly id: string; toReport(): ResourceHistory }>;
+    all(): Iterable<OwnInstance>;
     possiblyActive(): string[];
   };
   readonly attributes: { get(name: string): string | undefined; toRecord(): Record<string, string> };

@@ -103,16 +103,21 @@ function servicesOutOfReach({ resources, nodes, ageMs, answeredBy }: StatusRepor
 function localSentences({ resources, answeredBy, fencing }: StatusReport): string {
   const available = resources.filter(({ guarantee }) => guarantee === 'availability');
   const others = resources.filter(({ guarantee }) => guarantee !== 'availability');
-  const running = others.filter((each) => isService(each) && each.nodes.includes(answeredBy)).length;
+  const owned = others.filter((each) => isService(each) && each.nodes.includes(answeredBy));
+  const failed = owned.filter((each) =>
+    instancesOf(each).some((one) => one.node === answeredBy && one.failed),
+  );
+  const running = owned.length - failed.length;
   const unprobed = others.filter(({ mayRunOn }) => mayRunOn?.includes(answeredBy)).length;
   const noun = available.length > 0 ? 'exclusive resource' : 'resource';
+  const rest = failed.length > 0 ? `other ${noun}` : noun;
   const left =
     unprobed > 0
-      ? `${count(running + unprobed, noun)} may still be`
+      ? `${count(running + unprobed, rest)} may still be`
       : running === 0
-        ? `no ${noun}s are`
-        : `${count(running, noun)} ${running > 1 ? 'are' : 'is'} still`;
-  const exclusive = `${answeredBy} cannot start ${noun}s; ${left} running on it.`;
+        ? `no ${rest}s are`
+        : `${count(running, rest)} ${running > 1 ? 'are' : 'is'} still`;
+  const exclusive = `${answeredBy} cannot start ${noun}s; ${failedClause(failed)}${left} running on it.`;
   if (available.length === 0) return exclusive;
   const here = available.filter((each) => instancesOf(each).some((instance) => isServing(instance, each)));
   const runs =
@@ -120,6 +125,14 @@ function localSentences({ resources, answeredBy, fencing }: StatusReport): strin
       ? `${answeredBy} runs ${listed(here.map(({ id }) => id))} without quorum (guarantee=availability).`
       : `${answeredBy} runs none of the resources with guarantee=availability.`;
   return fencing.unneeded ? runs : `${runs} ${exclusive}`;
+}
+
+/** Names the failed services of a node without quorum, with the first reason that is known. */
+function failedClause(failed: readonly ResourceReport[]): string {
+  if (failed.length === 0) return '';
+  const explained = failed.find(({ reason }) => reason);
+  const why = explained ? ` (${failed.length > 1 ? `${explained.id}: ` : ''}${explained.reason})` : '';
+  return `${listed(failed.map(({ id }) => id))} ${failed.length > 1 ? 'have' : 'has'} failed${why}, and `;
 }
 
 function stateSentence(status: StatusReport): string {

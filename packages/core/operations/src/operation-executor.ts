@@ -145,6 +145,8 @@ export class OperationExecutor {
     if (check.isConclusiveCheck(running, result)) {
       const probe = { ...running, job: check.checkJob(running), callId: ++this.lastCallId };
       this.#finish(slot, { ...probe, attributes: probe.job.action.attributes }, result, nowMs, wallMs);
+      const isRepeated = slot.queue.some(({ operation }) => operation === 'migrate_to');
+      if (result.rcCode === OCF.ok && !isRepeated) slot.migration = 'failed';
     }
     this.#startNext(slot, nowMs, wallMs);
     this.#recurring.reschedule(slot, nowMs);
@@ -371,7 +373,8 @@ export class OperationExecutor {
   #makeWay(slot: ResourceSlot, job: Job): void {
     slot.isRestarting = false;
     if (GIVING_UP.has(job.operation)) {
-      slot.isGivenUp = true;
+      if (job.operation === 'migrate_to') slot.migration = 'ordered';
+      else slot.isGivenUp = true;
       // A recovery does not wait for a reload.
       if (slot.running && isUnrecorded(slot.running.job)) this.#cancel(slot, 'newer');
     }
@@ -443,6 +446,7 @@ export class OperationExecutor {
     const isOrderedStart = job.token !== null && /^(start|migrate_from)$/.test(job.operation);
     if (isOrderedStart) {
       slot.isGivenUp = slot.queue.some(({ operation }) => GIVING_UP.has(operation));
+      slot.migration = undefined;
       slot.interruption = undefined;
     }
     // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.

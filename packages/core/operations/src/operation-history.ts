@@ -188,8 +188,12 @@ export class OperationHistory {
     this.#records.delete(`${this.resource.id}_promote_0`);
   }
 
+  get lastFailure(): OperationRecord | undefined {
+    return this.#records.get(`${this.resource.id}_last_failure_0`);
+  }
+
   get hasFailure(): boolean {
-    return this.#records.has(`${this.resource.id}_last_failure_0`);
+    return this.lastFailure !== undefined;
   }
 
   toResourceHistory(): ResourceHistory {

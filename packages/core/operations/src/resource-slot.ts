@@ -10,6 +10,7 @@ import { parameterDigest } from '@holdfast/policy-engine';
 import type { ActionOutcome, AgentResult } from '@holdfast/ports';
 import type { ApiRequest, FencingToken } from '@holdfast/protocol';
 import { isSameAgent } from './agent-metadata-cache.ts';
+import { CHANGING } from './job-result.ts';
 import { OperationHistory } from './operation-history.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 import {
@@ -102,6 +103,10 @@ export class ResourceSlot {
   instance: StartedInstance | undefined;
   /** Whether a leader may have learned that the instance is stopped or stopping. Only a leader's start ends that. */
   isGivenUp = false;
+  /** Set from the order of a live migration until a leader's start. `failed` once a probe has found the instance here. */
+  migration: 'ordered' | 'failed' | undefined;
+  /** What a node without quorum does about the failure of the instance, for the status. */
+  outage: string | undefined;
   /** Whether the instance is part of a restart in place. Its monitors wait, and any other operation ends that. */
   isRestarting = false;
   /** Set from the stop of a restart in place until a start succeeds. `recorded` once the history shows a failure. */
@@ -267,7 +272,35 @@ export class ResourceSlot {
 
   /** Whether no report of this node can have released the instance, and no start of it may still be in progress. */
   get isKept(): boolean {
-    return this.instance !== undefined && this.activeSince > 0 && !this.isGivenUp && !this.hasStuckStart;
+    const mayHaveLeft = this.isGivenUp || this.migration === 'ordered';
+    return this.instance !== undefined && this.activeSince > 0 && !mayHaveLeft && !this.hasStuckStart;
+  }
+
+  /** Whether the service is down, although the history must go on showing that this node has the instance (rule 15). */
+  get isDown(): boolean {
+    return this.interruption !== undefined || this.outage !== undefined;
+  }
+
+  /** The role of the instance, unless it is being changed or is unknown. */
+  get steadyRole(): 'unpromoted' | 'promoted' | undefined {
+    const { role } = this.history;
+    const jobs = this.running ? [this.running.job, ...this.queue] : this.queue;
+    const isChanging = jobs.some(({ operation }) => CHANGING.has(operation));
+    if (isChanging || this.isRestarting || this.interruption) return undefined;
+    return role === 'unpromoted' || role === 'promoted' ? role : undefined;
+  }
+
+  /** The result of a monitor that still fails, or whose agent cannot run. */
+  get monitorFailure():
+    | (Pick<Job, 'operation' | 'intervalMs'> & NonNullable<Recurring['reported']>)
+    | undefined {
+    for (const { job, reported } of this.recurring.values()) {
+      if (reported === undefined || reported.opStatus === OP_STATUS.pending) continue;
+      const { operation, intervalMs, targetRc } = job;
+      if (hasFailed(reported.opStatus, reported.rcCode, targetRc))
+        return { operation, intervalMs, ...reported };
+    }
+    return undefined;
   }
 
   /** Whether the history shows a failure that a restart in place would repair. */

@@ -26,7 +26,7 @@ export {
 export { MigrationHolds } from './migration-holds.ts';
 export type { KeptTransition, PlannerView } from './planner-view.ts';
 export { Planning, type PlanningSources } from './planning.ts';
-export { planRestart } from './restart-plan.ts';
+export { type LocalInstance, planRestart } from './restart-plan.ts';
 export { formatStreak, parseStreak, remainingMs, type Streak, streakAttribute } from './restart-rule.ts';
 export {
   type RunningTransitions,

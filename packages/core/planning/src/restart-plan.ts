@@ -1,107 +1,239 @@
 import type { OwnRecords, ReadOnlyNode } from '@holdfast/cluster-state';
-import { type ActionGraph, type Constraint, type GraphAction, isMandatoryDependency } from '@holdfast/model';
-import { computeTransition } from '@holdfast/policy-engine';
+import {
+  type GraphAction,
+  instanceSuffixOf,
+  isMandatoryDependency,
+  OCF,
+  OP_STATUS,
+  resourceIdOf,
+} from '@holdfast/model';
+import { type Prerequisite, readStartRules, type StartRules } from '@holdfast/policy-engine';
 import { assuming } from './engine-input/cluster-view.ts';
 import { asAdmitted, ownView } from './engine-input/own-view.ts';
 import { ResourceFamilies } from './graph/independent-part.ts';
 
-/** Nothing is placed, so each resource is simply allowed on the node. */
-const ANYTHING = {
-  kind: 'location',
-  id: 'restart-in-place',
-  pattern: '.*',
-  score: '0',
-  sets: [],
-  rules: [],
-} as const;
+interface Failure {
+  readonly operation: string;
+  readonly intervalMs: number;
+  readonly opStatus: number;
+  readonly rcCode: number;
+}
+
+/** The present state of an instance that may be active on this node. */
+export interface LocalInstance {
+  readonly id: string;
+  /** Undefined while it is in doubt, as during an operation or a restart. */
+  readonly role: 'unpromoted' | 'promoted' | undefined;
+  /** The result of a monitor that still fails. */
+  readonly failure: Failure | undefined;
+  /** The last failure in its history, even if that has passed. */
+  readonly lastFailure: Pick<Failure, 'operation' | 'intervalMs'> | undefined;
+  /** Why rule 15 does not let this node stop and start it, or null. */
+  readonly refusal: string | null;
+}
+
+export type RestartPlan =
+  | { readonly kind: 'steps'; readonly steps: readonly GraphAction[] }
+  | { readonly kind: 'refused'; readonly reason: string }
+  /** The monitor has `on-fail=ignore`, so the instance counts as running. */
+  | { readonly kind: 'ignored' };
+
+const EXCLUSIONS: Readonly<Record<NonNullable<StartRules['exclusion']>, string>> = {
+  disabled: 'it is disabled',
+  banned: 'it is banned from this node',
+  standby: 'this node is in standby',
+};
 
 /**
- * Returns the stops and starts, in their order, with which the policy engine would restart a failed instance and its
- * dependents on this node (rule 15). Returns none if it would do anything else to them, as for `on-fail=block`,
- * or if something that they are ordered after does not run here.
+ * Returns the stops and starts, in their order, that restart a failed instance and its dependents on this node (rule 15).
+ * They follow from the mandatory orders and the present state. Nothing is placed, so scores, fail counts and the age of a
+ * failure play no part.
+ *
+ * @param stateOf returns the state of the failed instance, or of one that may be active
  */
-export function planRestart(context: ReadOnlyNode, records: OwnRecords, failed: string): GraphAction[] {
-  const { replica, options } = context;
-  const { state } = replica;
+export function planRestart(
+  context: ReadOnlyNode,
+  records: OwnRecords,
+  failed: string,
+  stateOf: (id: string) => LocalInstance,
+): RestartPlan {
+  const rulesOf = rulesAround(context, records, failed);
+  const instances = [...new Set([failed, ...records.slots.possiblyActive()])].flatMap((id) => {
+    const rules = rulesOf(id);
+    return rules ? { ...stateOf(id), rules } : [];
+  });
+  const [first] = instances;
+  if (first?.id !== failed) return { kind: 'refused', reason: 'it is no longer configured' };
+  return reactionOf(first) === 'ignore' ? { kind: 'ignored' } : new Restart(instances, first).plan();
+}
+
+/** Reads only the resources that orders connect with the failed one, because this runs on the event loop. */
+function rulesAround(context: ReadOnlyNode, { attributes }: OwnRecords, failed: string) {
+  const { state } = context.replica;
   const definitions = state.configuration.configuration;
-  const orders = definitions.constraints.filter(
-    (each) => each.kind === 'order' && isMandatoryDependency(each),
+  const constraints = definitions.constraints.filter(
+    (each) => each.kind === 'location' || (each.kind === 'order' && isMandatoryDependency(each)),
   );
-  const families = new ResourceFamilies({ ...definitions, constraints: orders });
+  const families = new ResourceFamilies({ ...definitions, constraints });
   const family = families.of(failed);
-  const bans = definitions.constraints.filter(
-    (each) =>
-      each.kind === 'location' &&
-      each.node === options.name &&
-      /^-inf/i.test(each.score ?? '') &&
-      families.of(each.resource ?? '') === family,
-  );
-  const constraints: Constraint[] = [
-    ...orders.filter(({ id }) => families.ofConstraint(id) === family),
-    ...bans,
-    { ...ANYTHING, node: options.name },
-  ];
   const configuration = {
     ...definitions,
     resources: definitions.resources.filter(({ id }) => families.of(id) === family),
-    constraints,
-    nodes: definitions.nodes.filter(({ name }) => name === options.name),
+    constraints: constraints.filter(
+      ({ kind, id }) => kind === 'location' || families.ofConstraint(id) === family,
+    ),
   };
   const alone = assuming(state, {
     configuration: { ...state.configuration, configuration },
     members: new Map(asAdmitted(context)),
   });
-  // There is no other node to move to, so `migration-threshold` must not end the restarts.
-  const attributes = Object.fromEntries(
-    Object.entries(records.attributes.toRecord()).filter(
-      ([name]) => !/^(fail-count|last-failure)-/.test(name),
-    ),
-  );
-  const slots = [...records.slots.all()].filter(({ id }) => families.of(id) === family);
-  const own: OwnRecords = {
-    attributes: { get: (name) => attributes[name], toRecord: () => attributes },
-    slots: { all: () => slots, possiblyActive: () => [] },
-  };
-  const input = ownView(context, own, alone, { fencing: false, drained: undefined });
-  const ordered = inOrder(computeTransition(input, { scores: false, definitions }).graph);
-  const following = new Set<number>();
-  for (const { action, inputs } of ordered)
-    if (isOf(action, 'start', failed) || inputs.some((id) => following.has(id))) following.add(action.id);
-  const actions = ordered.map(({ action }) => action).filter(({ kind }) => kind === 'resource');
-  const restarted = actions
-    .filter(({ id, operation }) => following.has(id) && operation === 'start')
-    .map(({ resource }) => resource?.id ?? '')
-    .filter((id) => actions.some((each) => isOf(each, 'stop', id)));
-  const steps = actions.filter(
-    ({ operation, resource }) =>
-      restarted.includes(resource?.id ?? '') && !/^(monitor|cancel)$/.test(operation),
-  );
-  const changesRole = actions.some(({ id, operation }) => following.has(id) && operation === 'promote');
-  const isPlain =
-    !changesRole && steps.every(({ operation }) => operation === 'stop' || operation === 'start');
-  return isPlain && restarted.includes(failed) && !lacksDependency(ordered, steps) ? steps : [];
+  const withoutHistories = { attributes, slots: { all: () => [], possiblyActive: () => [] } };
+  const input = ownView(context, withoutHistories, alone, { fencing: true, drained: undefined });
+  return readStartRules(input, context.options.name, { definitions });
 }
 
-/** Returns true if one of the steps would have to wait for a start or a promotion that is not among them. */
-function lacksDependency(ordered: ActionGraph['synapses'], steps: readonly GraphAction[]): boolean {
-  const unmet = new Set<number>();
-  for (const { action, inputs } of ordered) {
-    const activates = action.kind === 'resource' && /^(start|promote)$/.test(action.operation);
-    if ((activates && !steps.includes(action)) || inputs.some((id) => unmet.has(id))) unmet.add(action.id);
+type Instance = LocalInstance & { readonly rules: StartRules };
+
+class Restart {
+  readonly #failed: Instance;
+  readonly #instances: readonly Instance[];
+  readonly #byResource: ReadonlyMap<string, readonly Instance[]>;
+  /** The failed instance and all that must stop before it. */
+  readonly #stopped: ReadonlySet<Instance>;
+  readonly #started = new Set<Instance>();
+
+  constructor(instances: readonly Instance[], failed: Instance) {
+    this.#failed = failed;
+    this.#instances = instances;
+    this.#byResource = Map.groupBy(instances, ({ id }) => resourceIdOf(id));
+    this.#stopped = this.#withDependents(failed);
   }
-  return steps.some(({ id }) => unmet.has(id));
-}
 
-function isOf({ kind, operation, resource }: GraphAction, wanted: string, id: string): boolean {
-  return kind === 'resource' && operation === wanted && resource?.id === id;
-}
-
-/** Returns the synapses in an order in which they can be executed. */
-function inOrder({ synapses }: ActionGraph): ActionGraph['synapses'][number][] {
-  const done = new Map<number, ActionGraph['synapses'][number]>();
-  for (let before = -1; before !== done.size; ) {
-    before = done.size;
-    for (const each of synapses) if (each.inputs.every((id) => done.has(id))) done.set(each.action.id, each);
+  plan(): RestartPlan {
+    const ordered = this.#providersFirst();
+    for (const each of ordered) {
+      const reason = whyUntouchable(each) ?? this.#addStart(each);
+      if (reason === undefined) continue;
+      const subject = each === this.#failed ? '' : `${each.id} would have to be restarted too, but `;
+      return { kind: 'refused', reason: `${subject}${reason}` };
+    }
+    const stops = ordered.toReversed().map(({ rules }) => rules.action('stop'));
+    return {
+      kind: 'steps',
+      steps: [...stops, ...[...this.#started].map(({ rules }) => rules.action('start'))],
+    };
   }
-  return [...done.values()];
+
+  /**
+   * Plans the start of an instance, or returns why the whole restart is refused. A dependent that may not start is left
+   * stopped, as by a leader, unless it works and only this node's ignorance of the others keeps it from starting.
+   */
+  #addStart(instance: Instance): string | undefined {
+    const unmet = prerequisitesOf(instance).find((each) => !this.#isMet(instance, each));
+    const own = whyNotStarted(instance);
+    if (own === undefined && unmet === undefined) {
+      this.#started.add(instance);
+      return undefined;
+    }
+    const absent = prerequisitesOf(instance).find((each) => !this.#isMet(instance, each, () => true));
+    if (instance === this.#failed) return own ?? (unmet && describe(unmet));
+    return absent && own === undefined && isWorking(instance) ? describe(absent) : undefined;
+  }
+
+  #isMet(
+    dependent: Instance,
+    prerequisite: Prerequisite,
+    serves = (each: Instance) =>
+      this.#serves(each) && (!prerequisite.needsPromoted || each.role === 'promoted'),
+  ): boolean {
+    const isThere = (id: string) => this.#instancesOf(id, dependent, prerequisite).some(serves);
+    return prerequisite.alternatives.filter((ids) => ids.every(isThere)).length >= prerequisite.required;
+  }
+
+  /** Returns whether a provider runs when its dependents start, on top of local providers that run too. */
+  #serves(provider: Instance, above: readonly Instance[] = []): boolean {
+    if (this.#stopped.has(provider)) return this.#started.has(provider);
+    if (!isWorking(provider) || provider.rules.exclusion !== undefined) return false;
+    const path = [...above, provider];
+    return prerequisitesOf(provider).every(
+      (each) =>
+        !each.isSymmetrical ||
+        !this.#isMet(provider, each, () => true) ||
+        this.#isMet(provider, each, (below) => path.includes(below) || this.#serves(below, path)),
+    );
+  }
+
+  #instancesOf(resource: string, dependent: Instance, { isInGroup }: Prerequisite): readonly Instance[] {
+    const all = this.#byResource.get(resource) ?? [];
+    return isInGroup ? all.filter(({ id }) => instanceSuffixOf(id) === instanceSuffixOf(dependent.id)) : all;
+  }
+
+  #providersOf(dependent: Instance, prerequisites = prerequisitesOf(dependent)): Instance[] {
+    return prerequisites.flatMap((each) =>
+      each.alternatives.flat().flatMap((id) => this.#instancesOf(id, dependent, each)),
+    );
+  }
+
+  #withDependents(failed: Instance): Set<Instance> {
+    const edges = this.#instances.flatMap((dependent) => {
+      const binding = prerequisitesOf(dependent).filter(({ isSymmetrical }) => isSymmetrical);
+      return this.#providersOf(dependent, binding).map((provider) => ({ provider, dependent }));
+    });
+    const byProvider = Map.groupBy(edges, ({ provider }) => provider);
+    const found = new Set([failed]);
+    for (const each of found) for (const { dependent } of byProvider.get(each) ?? []) found.add(dependent);
+    return found;
+  }
+
+  #providersFirst(): Instance[] {
+    const ordered: Instance[] = [];
+    const open = new Set(this.#stopped);
+    const visit = (instance: Instance) => {
+      if (!open.delete(instance)) return;
+      this.#providersOf(instance).forEach(visit);
+      ordered.push(instance);
+    };
+    this.#stopped.forEach(visit);
+    return ordered;
+  }
+}
+
+function prerequisitesOf({ rules, role }: Instance): readonly Prerequisite[] {
+  return rules.prerequisites.filter(({ isForPromotion }) => !isForPromotion || role !== 'unpromoted');
+}
+
+function describe({ alternatives, needsPromoted }: Prerequisite): string {
+  const state = needsPromoted ? 'promoted' : 'running';
+  return `it starts after ${alternatives.flat().join(', ')}, which must be ${state} on this node`;
+}
+
+/** Returns the reaction to the present failure of an instance. An agent that cannot run can confirm no stop. */
+function reactionOf({ failure, rules }: Instance): ReturnType<StartRules['onFail']> | undefined {
+  if (failure === undefined) return undefined;
+  const cannotRun = failure.opStatus === OP_STATUS.invalid || failure.opStatus === OP_STATUS.noSecrets;
+  return cannotRun ? 'block' : rules.onFail(failure.operation, failure.intervalMs);
+}
+
+function isWorking(instance: Instance): boolean {
+  return instance.role !== undefined && (reactionOf(instance) ?? 'ignore') === 'ignore';
+}
+
+/** Returns why an instance may not even be stopped. */
+function whyUntouchable(instance: Instance): string | undefined {
+  const { refusal, rules, lastFailure } = instance;
+  if (refusal !== null) return refusal;
+  if (rules.needsNotifications) return 'only a leader can notify its other instances';
+  // A block lasts until a cleanup, even if the monitor passes again.
+  const wasBlocked = lastFailure && rules.onFail(lastFailure.operation, lastFailure.intervalMs) === 'block';
+  return wasBlocked || reactionOf(instance) === 'block' ? 'a failure has blocked it' : undefined;
+}
+
+function whyNotStarted(instance: Instance): string | undefined {
+  const { rules, failure } = instance;
+  if (rules.exclusion !== undefined) return EXCLUSIONS[rules.exclusion];
+  const reaction = reactionOf(instance);
+  if (failure === undefined || reaction === 'ignore') return undefined;
+  if (reaction !== 'restart') return `its monitor has on-fail=${reaction}`;
+  const isHard = failure.rcCode >= OCF.invalidParameter && failure.rcCode <= OCF.notConfigured;
+  return isHard ? `its monitor exits with ${failure.rcCode}, so a start would fail` : undefined;
 }

@@ -16,6 +16,7 @@ export { FencingWaits } from './graph/fencing-waits.ts';
 export { crashLoopAttribute, SAME_OUTAGE_SECONDS } from './node-criteria/crash-loop-bans.ts';
 export { UNREADY_SOURCE } from './node-criteria/readiness-bans.ts';
 export { type Ban, type ClusterReading, readBans, readCluster } from './read-cluster.ts';
+export { type Prerequisite, readStartRules, type StartRules } from './read-start-rules.ts';
 export * from './result.ts';
 export * from './state/index.ts';
 export { actionDigest } from './steps/digests.ts';

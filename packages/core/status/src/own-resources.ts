@@ -24,10 +24,15 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
   const view = ownView(context, operations, assuming(state, { members }));
   const ids = new Set([...operations.slots.all()].map(({ id }) => ownershipSubject(id).resource));
   const readOptions = { definitions: view.configuration };
+  const down = [...operations.slots.all()].filter(({ isDown }) => isDown);
+  const instances = readCluster(partOf(view, ids), readOptions).instances.map((each) => {
+    const isDown = down.some(({ id }) => id === each.id || id === ownershipSubject(each.id).resource);
+    return isDown && each.node === context.options.name ? { ...each, failed: true } : each;
+  });
   const reports = reportResources({
     primitives: facts.primitives,
     bundles: view.configuration.resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
-    found: byResource(readCluster(partOf(view, ids), readOptions).instances),
+    found: byResource(instances),
     held: new Set(),
     away: new Set(),
     unreported: new Map(
@@ -38,7 +43,9 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
     waits: new Map(),
     nextRetry: () => undefined,
     reasons: {},
-    postponed: new Map(),
+    postponed: new Map(
+      down.flatMap(({ id, outage }) => (outage ? [[ownershipSubject(id).resource, outage]] : [])),
+    ),
   });
   return withGuarantees(
     context,

@@ -1,11 +1,15 @@
 import type { GraphAction } from '@holdfast/model';
 import { type OperationExecutor, type ResourceSlot, withAgentMeta } from '@holdfast/operations';
-import { planRestart, remainingMs, type Streak } from '@holdfast/planning';
+import { type LocalInstance, planRestart, remainingMs, type Streak } from '@holdfast/planning';
+import { assert } from '@holdfast/ports';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
 
 /** Attempts that lie further apart than this begin a new streak. It is twice the longest wait between two. */
 const STREAK_MS = 120_000;
+/** A refusal is reviewed after this time, or later if many instances have failed. */
+const REVIEW_MS = 2000;
+const REVIEW_PER_INSTANCE_MS = 100;
 
 interface Restart {
   readonly slots: ReadonlyMap<string, ResourceSlot>;
@@ -31,6 +35,8 @@ export class InPlaceRestart {
   readonly #permission: RestartPermission;
   /** The recent attempts for each instance, on the monotonic clock. */
   readonly #streaks = new Map<string, Streak>();
+  /** When each failed instance is next considered for a restart. */
+  readonly #reviewAtMs = new Map<ResourceSlot, number>();
   /** The restarts in progress. They have no instance in common. */
   readonly #restarts = new Set<Restart>();
 
@@ -42,14 +48,20 @@ export class InPlaceRestart {
 
   advance(): void {
     for (const restart of this.#restarts) this.#continue(restart);
-    if (!this.#permission.keepsInstances) {
+    const { keepsInstances } = this.#permission;
+    for (const slot of this.#reviewAtMs.keys()) {
+      if (keepsInstances && slot.needsRestart && this.#operations.slots.get(slot.id) === slot) continue;
+      slot.outage = undefined;
+      this.#reviewAtMs.delete(slot);
+    }
+    if (!keepsInstances) {
       if (this.#streaks.size > 0) this.#streaks.clear();
       return;
     }
-    const { timers, timing } = this.#context;
+    const { timers, timing, nowMs } = this.#context;
     // The oldest instance comes first, because its restart may include the others.
     const failed = [...this.#operations.slots.all()]
-      .filter((slot) => slot.needsRestart && !slot.isRestarting && slot.idle)
+      .filter((slot) => slot.needsRestart && !slot.isRestarting && slot.idle && this.#isService(slot))
       .sort((a, b) => a.activeSince - b.activeSince);
     // A majority is about to have a leader, which also knows the other nodes.
     if (
@@ -57,34 +69,67 @@ export class InPlaceRestart {
       !timers.hasPassed('restart in place', majorityContactMs(this.#context) + timing.leaseMs)
     )
       return;
-    const due = failed.find(({ id }) => this.#permission.restartRefused(id) === null && this.#isDue(id));
+    const due = failed.find((slot) =>
+      timers.hasPassed('restart in place', this.#reviewAtMs.get(slot) ?? nowMs),
+    );
     if (due === undefined) return;
-    this.#begin(due.id);
-    // Each attempt runs the policy engine, so the next one has a step of its own.
+    const waitMs = this.#review(due) ?? Math.max(REVIEW_MS, failed.length * REVIEW_PER_INSTANCE_MS);
+    this.#reviewAtMs.set(due, nowMs + waitMs);
+    // Each review reads the configuration, so the next one has a step of its own.
     timers.after('restart in place', 1);
   }
 
-  #isDue(id: string): boolean {
-    const { replica, timers, nowMs } = this.#context;
-    const streak = this.#streaks.get(id);
-    const waitMs = streak && remainingMs(replica.facts, id, 'restart', streak, nowMs);
-    return timers.hasPassed('restart in place', nowMs + (waitMs ?? 0));
+  /** A fence device has no process, and a resource that prefers availability has a recovery of its own (rule 30). */
+  #isService({ id, history }: ResourceSlot): boolean {
+    return history.resource.class !== 'stonith' && !this.#context.replica.facts.prefersAvailability(id);
   }
 
-  #begin(failed: string): void {
-    const { nowMs, outbox, options } = this.#context;
-    const last = this.#streaks.get(failed);
-    const failures = 1 + (last && nowMs - last.lastMs < STREAK_MS ? last.failures : 0);
-    this.#streaks.set(failed, { failures, retries: 0, beganMs: 0, lastMs: nowMs });
-    const steps = planRestart(this.#context, this.#operations, failed);
+  /** Restarts a failed instance if that is due. Returns how long the next attempt must wait, unless there is none. */
+  #review(slot: ResourceSlot): number | undefined {
+    const { replica, outbox, options, nowMs } = this.#context;
+    const { id } = slot;
+    const plan = planRestart(this.#context, this.#operations, id, (each) => this.#stateOf(each));
+    if (plan.kind === 'ignored') return undefined;
+    if (plan.kind === 'refused') {
+      const outage = `it is not restarted in place: ${plan.reason}`;
+      const text = `${id} has failed, and is not restarted in place: ${plan.reason}`;
+      if (slot.outage !== outage)
+        outbox.log('warn', 'restart-refused', text, { resource: id, node: options.name });
+      slot.outage = outage;
+      return undefined;
+    }
+    const streak = this.#streaks.get(id);
+    const waitMs = (streak && remainingMs(replica.facts, id, 'restart', streak, nowMs)) ?? 0;
+    const earlier = streak && nowMs - streak.lastMs < STREAK_MS ? streak.failures : 0;
+    slot.outage = `it is being restarted in place${earlier === 0 ? '' : `, attempt ${earlier + 1}`}`;
+    if (waitMs > 0) return waitMs;
+    if (plan.steps.some(({ resource }) => this.#operations.slots.get(resource?.id ?? '')?.isRestarting))
+      return undefined;
+    this.#streaks.set(id, { failures: earlier + 1, retries: 0, beganMs: 0, lastMs: nowMs });
+    this.#begin(id, [...plan.steps]);
+    return 0;
+  }
+
+  #stateOf(id: string): LocalInstance {
+    const slot = this.#operations.slots.get(id);
+    return {
+      id,
+      role: slot?.steadyRole,
+      failure: slot?.monitorFailure,
+      lastFailure: slot?.history.lastFailure,
+      refusal: this.#permission.restartRefused(id),
+    };
+  }
+
+  #begin(failed: string, steps: GraphAction[]): void {
+    const { outbox, options } = this.#context;
     const slots = new Map<string, ResourceSlot>();
     for (const { resource } of steps) {
       const slot = this.#operations.slots.get(resource?.id ?? '');
-      if (!slot || slot.isRestarting || this.#permission.restartRefused(slot.id) !== null) return;
+      assert(slot !== undefined, 'only an instance with a history is restarted in place (rule 15)');
+      slot.isRestarting = true;
       slots.set(slot.id, slot);
     }
-    if (slots.size === 0) return;
-    for (const slot of slots.values()) slot.isRestarting = true;
     const text = `restarting ${[...slots.keys()].reverse().join(', ')} in place: ${options.name} has no quorum`;
     outbox.log('warn', 'restart-in-place', text, { resource: failed, node: options.name });
     const restart: Restart = { slots, steps, state: 'ready' };

@@ -134,8 +134,9 @@ export class LocalMember implements MemberFacts {
   restartRefused(instance: string): string | null {
     const { autonomy, replica, lifecycle, nowMs } = this.#context;
     const slot = this.operations.slots.get(instance);
-    if (!slot || lifecycle.isShuttingDown || !autonomy.mayRetryStart(instance, this.name))
-      return 'this node may not act on it';
+    if (!slot) return 'it has not been probed';
+    if (lifecycle.isShuttingDown) return 'this node is shutting down';
+    if (!autonomy.mayRetryStart(instance, this.name)) return 'it is unmanaged or in maintenance';
     const lacksAuthority = this.keepsInstances ? null : this.startsRefused(nowMs);
     return lacksAuthority ?? whyNoRestart(replica.state, replica.facts, this, slot);
   }

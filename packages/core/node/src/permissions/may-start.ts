@@ -23,6 +23,15 @@ interface Self {
   readonly incarnation: number;
 }
 
+/** What an incarnation knows of one of its instances. */
+interface KeptInstance {
+  readonly id: string;
+  /** Whether no record of this incarnation has shown the instance as stopped since it was started or found. */
+  readonly isKept: boolean;
+  /** Set if a live migration has been ordered since. */
+  readonly migration: string | undefined;
+}
+
 /** Returns whether a leader has admitted this very incarnation (rule 6). */
 export function isAdmitted(record: MemberRecord | undefined, incarnation: number): boolean {
   return record?.status === 'admitted' && record.incarnation === incarnation;
@@ -59,22 +68,24 @@ export function whyNotGranted(
 /**
  * Returns why a node may not restart an instance in place, or null (rule 15). The others can be given the instance only
  * after a report of this node has released it, or after this node has been fenced.
- *
- * @param isKept whether no record of this incarnation has shown the instance as stopped since it was started or found
  */
 export function whyNoRestart(
   state: Pick<ReplicatedState, 'holders' | 'members'>,
   facts: ConfigurationFacts,
   self: Self,
-  { id, isKept }: { readonly id: string; readonly isKept: boolean },
+  { id, isKept, migration }: KeptInstance,
 ): string | null {
   if (!isAdmitted(state.members.get(self.name), self.incarnation)) return 'this incarnation is not admitted';
   if (facts.promotedRole(id) !== undefined) return 'only a leader decides on the roles of its instances';
   if (facts.prefersAvailability(id)) return 'it has a recovery of its own (rule 30)';
-  const isGranted = state.holders
-    .get(id)
-    ?.some(({ node, incarnation }) => node === self.name && incarnation === self.incarnation);
+  const holders = state.holders.get(id) ?? [];
+  const isGranted = holders.some(
+    ({ node, incarnation }) => node === self.name && incarnation === self.incarnation,
+  );
   if (!isGranted) return 'the replicated log does not assign it to this incarnation';
+  // This log had the target's record before the migration began. Its release shows that the target has no instance.
+  if (migration !== undefined && holders.length > 1)
+    return 'a live migration may have left it on another node';
   return isKept ? null : 'it may have been released';
 }
 
