@@ -45,9 +45,8 @@ export class MonitorScheduler {
     for (let first = this.#agenda.at(-1); first && first.dueMs <= nowMs; first = this.#agenda.at(-1)) {
       this.#agenda.pop();
       const { slot } = first;
-      if (!slot.idle || slot.isRestarting || this.#parts.slots.get(slot.id) !== slot) continue;
-      const due = [...slot.recurring.values()].find(({ nextAtMs }) => nextAtMs <= nowMs);
-      if (due) yield { slot, job: due.job };
+      const job = slot.idle && this.#parts.slots.get(slot.id) === slot && slot.dueJob(nowMs);
+      if (job) yield { slot, job };
     }
   }
 

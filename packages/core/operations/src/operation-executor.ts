@@ -359,13 +359,18 @@ export class OperationExecutor {
     }
     job.request?.respond(outcome);
     if (!isUnrecorded(job)) slot.queue.unshift(check.checkJob(running));
+    // A series of requests must not keep a failure from being noticed.
+    const monitor = slot.queue[0]?.request && slot.dueJob(nowMs);
+    if (monitor) this.#start(slot, monitor, wallMs);
     this.#startNext(slot, nowMs, wallMs);
     this.#recurring.reschedule(slot, nowMs);
   }
 
   #enqueue(slot: ResourceSlot, job: Job, wallMs: number): void {
     this.#makeWay(slot, job);
-    if (slot.running) slot.queue.push(job);
+    const refusal = slot.running ? null : slot.takeReloadRefusal(job);
+    if (refusal !== null) this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
+    else if (slot.running) slot.queue.push(job);
     else this.#start(slot, job, wallMs);
   }
 
@@ -399,7 +404,8 @@ export class OperationExecutor {
         continue;
       }
       if (!token && STARTING.has(job.operation) && !this.#facts.prefersAvailability(slot.id)) continue;
-      const refusal = token ? this.intake.refusalAfterWait({ token, action }, nowMs) : null;
+      const refusal =
+        (token && this.intake.refusalAfterWait({ token, action }, nowMs)) ?? slot.takeReloadRefusal(job);
       if (refusal === null) this.#start(slot, job, wallMs);
       else {
         this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
@@ -583,6 +589,7 @@ export class OperationExecutor {
     this.changes.changed(slot.id);
     logOperation(this.#outbox, { resource: slot.id, node: this.#facts.name, job, result });
     this.#broken.recorded(slot, result, nowMs);
+    slot.hasNewFailure ||= failed && job.intervalMs > 0;
     const isHarmless = hasReportedFailure(recurring) || (job.operation === 'stop' && this.#neverRan(slot));
     if (failed && !isHarmless) this.#failures.count(slot, job, result, { nowMs, wallMs });
     // The transition that has brought an instance with outdated parameters contains no reload.

@@ -111,6 +111,8 @@ export class ResourceSlot {
   isRestarting = false;
   /** Set from the stop of a restart in place until a start succeeds. `recorded` once the history shows a failure. */
   interruption: 'unrecorded' | 'recorded' | undefined;
+  /** Whether a monitor has failed, and the leader may not have known that when it planned its next command. */
+  hasNewFailure = false;
   /** Whether an earlier incarnation left the instance, and this one has no result for it yet. */
   isInherited = false;
   /** Whether the instance found here had another resource name and has stopped. A running monitor is then void. */
@@ -228,6 +230,22 @@ export class ResourceSlot {
       recurring.reported = NO_RESULT;
       recurring.nextAtMs = Math.min(recurring.nextAtMs, 0);
     }
+  }
+
+  /**
+   * Returns why a reload may not begin, or null. It is recorded as a start, and so would hide a failure that its plan did not
+   * know of. Only one is refused, because the next plan knows, and may ignore the failure.
+   */
+  takeReloadRefusal({ operation }: Job): string | null {
+    if (operation !== 'reload-agent' || !this.hasNewFailure) return null;
+    this.hasNewFailure = false;
+    return this.hasFailedMonitor ? 'a monitor has failed meanwhile' : null;
+  }
+
+  /** Returns a recurring operation that is due. */
+  dueJob(nowMs: number): Job | undefined {
+    if (this.isRestarting) return undefined;
+    return [...this.recurring.values()].find(({ nextAtMs }) => nextAtMs <= nowMs)?.job;
   }
 
   /** Returns the recurring operation of a job, unless it has been replaced or cancelled since. */
