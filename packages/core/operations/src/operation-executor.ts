@@ -286,11 +286,14 @@ export class OperationExecutor {
       case 'cancel':
         this.#recurring.cancel(command, nowMs);
         return;
-      case 'clear_failcount':
+      case 'clear_failcount': {
+        const slot = this.slots.get(resource.id);
+        if (slot?.hasFailedMonitor) slot.wasCleared = true;
         this.slots.cleanup(resource.id);
         this.#recurring.schedule(nowMs);
         this.intake.reportJobResult(command, 'done', OCF.ok, null);
         return;
+      }
       case 'delete':
       case 'lrm_delete':
         this.slots.forget(resource.id);
@@ -585,6 +588,10 @@ export class OperationExecutor {
     )
       return;
     const failed = hasFailed(result.opStatus, result.rcCode, job.targetRc);
+    if (!failed) slot.wasCleared = false;
+    // A failure has a record of its own, and would leave that of the replaced monitor, with its outdated definition.
+    if (recurring && failed && awaitsFirstResult(job, recurring))
+      slot.history.forgetRecurring(job.operation, job.intervalMs);
     slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
     this.changes.changed(slot.id);
     logOperation(this.#outbox, { resource: slot.id, node: this.#facts.name, job, result });

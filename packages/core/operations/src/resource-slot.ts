@@ -113,6 +113,8 @@ export class ResourceSlot {
   interruption: 'unrecorded' | 'recorded' | undefined;
   /** Whether a monitor has failed, and the leader may not have known that when it planned its next command. */
   hasNewFailure = false;
+  /** Whether a transition has cleared the failure of a monitor, and no operation has succeeded since. */
+  wasCleared = false;
   /** Whether an earlier incarnation left the instance, and this one has no result for it yet. */
   isInherited = false;
   /** Whether the instance found here had another resource name and has stopped. A running monitor is then void. */
@@ -216,7 +218,13 @@ export class ResourceSlot {
     }
     const { options, privateCounts } = this.instance;
     const copy = { ...(options && { options }), ...(privateCounts && { privateCounts }) };
-    return { ...history, copy, ...(this.hasUnmonitoredExit && { exited: true }) };
+    const failsAgain = this.wasCleared && this.hasFailedMonitor;
+    return {
+      ...history,
+      copy,
+      ...(this.hasUnmonitoredExit && { exited: true }),
+      ...(failsAgain && { failsAgain }),
+    };
   }
 
   /**

@@ -43,14 +43,14 @@ describe('a restart in place depends on the present state', () => {
 
   test('a hard error of a provider counts only while it lasts, and the refusal is logged once and shown', () => {
     const cluster = alone(site());
-    cluster.faults.set('n1 monitor disk', 2);
+    cluster.faults.set('n1 monitor disk', 6);
     cluster.run(2000);
     expect(crash(cluster, 'app')).toEqual([]);
     expect(cluster.logged('restart-refused')).toEqual([
-      expect.stringContaining('disk has failed, and is not restarted in place: its monitor exits with 2'),
+      expect.stringContaining('disk has failed, and is not restarted in place: its monitor exits with 6'),
       expect.stringContaining('it starts after disk, which must be running on this node'),
     ]);
-    expect(headline(cluster)).toContain('disk and app have failed (disk: it is not restarted in place: its');
+    expect(headline(cluster)).toContain('disk, app have failed (disk: it is not restarted in place: its');
     cluster.faults.clear();
     expect(crash(cluster)).toEqual(['stop app', 'start app']);
   });
@@ -91,7 +91,11 @@ describe('a restart in place depends on the present state', () => {
     ['one of its providers', '[ a b ] app', ['stop app', 'start app']],
   ])('a dependent that needs %s, of which one is on the lost node', (_name, sets, operations) => {
     const places = [home('a'), home('b', 'n2'), home('app')];
-    const cluster = pair(...['a', 'b', 'app'].map((id) => monitored(id)), ...places, `order o Mandatory: ${sets}`);
+    const cluster = pair(
+      ...['a', 'b', 'app'].map((id) => monitored(id)),
+      ...places,
+      `order o Mandatory: ${sets}`,
+    );
     expect(crash(alone(cluster), 'app')).toEqual(operations);
   });
 
@@ -132,7 +136,12 @@ describe('after a failed live migration', () => {
   }
 
   test('a guest that has never left is restarted', () => {
-    expect(crash(failedMove(() => undefined), 'vm')).toEqual(['stop vm', 'start vm']);
+    expect(
+      crash(
+        failedMove(() => undefined),
+        'vm',
+      ),
+    ).toEqual(['stop vm', 'start vm']);
   });
 
   test('a guest is not restarted while the target may have it', () => {

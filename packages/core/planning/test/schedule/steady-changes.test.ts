@@ -20,7 +20,8 @@ function database(): { cluster: StackCluster; notified: string[] } {
   return { cluster, notified };
 }
 
-const cleanUp = (cluster: StackCluster) => cluster.submit({ kind: 'cleanup', resource: 'spare', origin: 'test' });
+const cleanUp = (cluster: StackCluster) =>
+  cluster.submit({ kind: 'cleanup', resource: 'spare', origin: 'test' });
 const primaryOn = (node: string) => `location primary dbs role=Promoted 1000: ${node}`;
 
 describe('a notification', () => {
@@ -46,7 +47,12 @@ describe('a notification', () => {
       cluster.load(primaryOn(next), 0);
     }
     cluster.run(6000);
-    expect(notified.slice(2)).toEqual(['pre-promote n2', 'pre-promote n3', 'pre-promote n2', 'post-promote n2']);
+    expect(notified.slice(2)).toEqual([
+      'pre-promote n2',
+      'pre-promote n3',
+      'pre-promote n2',
+      'post-promote n2',
+    ]);
     expect(cluster.takeOperations().filter((each) => each.includes(' promote '))).toEqual(['n2 promote db']);
   });
 

@@ -6,7 +6,7 @@ import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { addOrdering } from '../steps/add-ordering.ts';
 import { agentChanged } from '../steps/agent-changed.ts';
-import { clearFailCount } from '../steps/clear-fail-count.ts';
+import { clearOutdatedFailCount } from '../steps/clear-fail-count.ts';
 import { createAction, operationKey, stopAction } from '../steps/create-action.ts';
 import { compareDigests, needsHostAddress } from '../steps/digests.ts';
 import { failCount } from '../steps/fail-counts.ts';
@@ -175,7 +175,7 @@ export function handleDeferredChanges(state: ClusterState): void {
   for (const { resource, node, record } of state.deferredFailures) {
     const verdict = compareDigests(state, resource, node, record, { privateCounts: true });
     if (verdict === 'restart' || verdict === 'changed')
-      clearFailCount(state, resource, node, 'resource parameters have changed');
+      clearOutdatedFailCount(state, resource, node, 'resource parameters have changed');
   }
 }
 
@@ -188,7 +188,7 @@ function checkDefinition(
 ): void {
   if (definitionChanged(state, resource, node, record, privateCounts)) {
     if (failCount(state, resource, node, { effective: true }).count !== 0) {
-      clearFailCount(state, resource, node, 'action definition changed');
+      clearOutdatedFailCount(state, resource, node, 'action definition changed');
     }
   }
 }

@@ -17,3 +17,19 @@ export function clearFailCount(
   if (action.reason === undefined) action.reason = reason;
   return action;
 }
+
+/**
+ * Schedules that removal because the definition has changed since the failure. It is not repeated while the monitor
+ * goes on failing, because each clearing would bring the same failure back, and with it another transition.
+ */
+export function clearOutdatedFailCount(
+  state: ClusterState,
+  resource: ResourceInstance,
+  node: NodeInstance,
+  reason: string,
+): Action | undefined {
+  const isRepeated = node.status?.resources.some(
+    ({ id, failsAgain }) => failsAgain && id === resource.historyId,
+  );
+  return isRepeated ? undefined : clearFailCount(state, resource, node, reason);
+}

@@ -3,7 +3,7 @@ import type { Action } from '../state/action.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { orderActions } from '../steps/add-ordering.ts';
-import { clearFailCount } from '../steps/clear-fail-count.ts';
+import { clearFailCount, clearOutdatedFailCount } from '../steps/clear-fail-count.ts';
 import { compareDigests, needsHostAddress } from '../steps/digests.ts';
 import { failCount } from '../steps/fail-counts.ts';
 import { createFencing } from '../steps/fence-action.ts';
@@ -47,9 +47,9 @@ export function isExpired(context: UnpackContext, history: OperationHistory): bo
     }
   }
   if (!expired && isLastFailure && definitionChanged(context, history)) {
-    clearReason = 'resource parameters have changed';
-  }
-  if (clearReason !== undefined) {
+    const clear = clearOutdatedFailCount(state, resource, node, 'resource parameters have changed');
+    if (clear) orderAfterRemoteFencing(context, resource, clear);
+  } else if (clearReason !== undefined) {
     orderAfterRemoteFencing(context, resource, clearFailCount(state, resource, node, clearReason));
   }
   if (

@@ -26,6 +26,8 @@ export interface ResourceHistory {
   };
   /** Set if a process of the instance has exited while no monitor ran. Only the status uses it. Not part of the CIB. */
   readonly exited?: true;
+  /** Set if a transition has cleared the failure of a monitor, and that monitor still fails. Not part of the CIB. */
+  readonly failsAgain?: true;
   /** Digest of the parameters of the last attempt. Set if an operation failed and no instance is known. */
   readonly triedWith?: string;
   /** Set if the node was never granted the resource and no instance was ever found there. Not part of the CIB. */

@@ -87,6 +87,7 @@ const history = shape<ResourceHistory>({
   extra: optional(textRecord),
   copy: optional(shape({ options: optional(instanceOptions), privateCounts: mark })),
   exited: mark,
+  failsAgain: mark,
   triedWith: optional(text),
   neverRan: mark,
 });
