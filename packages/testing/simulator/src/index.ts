@@ -13,6 +13,8 @@ export { runPlainFailures } from './plain-failures.ts';
 export { runSeed, type SeedOptions, type SeedResult } from './run-seed.ts';
 export { Scenario } from './scenario.ts';
 export { runSilences } from './silences.ts';
+export { Activity, type ActivityKind } from './workload/activity.ts';
+export { useRealisticTimes } from './workload/agent-times.ts';
 export type { ClusterDesign, FixedDesign } from './workload/cluster-design.ts';
 export { DATABASE, PROMOTED_DATABASE } from './workload/extras.ts';
 export { drawFeatures } from './workload/features.ts';

@@ -16,8 +16,10 @@ import { TargetedFaults } from './faults/targeted-faults.ts';
 import { startTimingChurn } from './faults/timing-churn.ts';
 import { startVoteChurn } from './faults/vote-churn.ts';
 import { WorldFaultTarget } from './faults/world-fault-target.ts';
+import { useRealisticTimes } from './workload/agent-times.ts';
 import { EXCUSES, startClientNetwork, withAvailableResources } from './workload/available-resources.ts';
 import { Bootstrap } from './workload/bootstrap.ts';
+import { startBusyPeriods, withNotifications } from './workload/busy-periods.ts';
 import { type ClusterDesign, drawClusterDesign, type FixedDesign } from './workload/cluster-design.ts';
 import { type ClusterShape, survives } from './workload/cluster-shape.ts';
 import { drawConditions } from './workload/conditions.ts';
@@ -59,6 +61,8 @@ export interface SeedOptions {
   readonly settings?: boolean;
   /** Whether some resources prefer availability. One seed in four is then a pair without fencing. Default false. */
   readonly available?: boolean;
+  /** Whether clones have notifications, and routine requests arrive steadily at times. Default false. */
+  readonly busy?: boolean;
   /** Whether messages (a sample of the frequent ones) and disk writes are serialized. Default: one seed in ten. */
   readonly codec?: boolean;
   /** Number of trace lines to keep for a failing seed. Default 0. */
@@ -104,7 +108,8 @@ export function runSeed(options: SeedOptions): SeedResult {
   const extras = { ...(wide?.extras ?? NO_EXTRAS), dlm: options.dlm ?? false };
   const plain = withExtras(drawn, extras);
   const tuned = options.settings ? withSettings(plain, options.seed) : plain;
-  const design = options.available ? withAvailableResources(tuned, options.seed) : tuned;
+  const notified = options.busy ? withNotifications(tuned) : tuned;
+  const design = options.available ? withAvailableResources(notified, options.seed) : notified;
   const checksAvailability = options.available && extras.slow === 0 && options.seed % 3 !== 0;
   const drawnCodec = random.chance(0.1);
   const world = new World({
@@ -167,6 +172,9 @@ export function runSeed(options: SeedOptions): SeedResult {
   targeted?.start(endMs - QUIET_MS);
   if (design.shape === 'large') startVoteChurn(world, options.seed, endMs - QUIET_MS);
   if (options.retiming) startTimingChurn(world, options.seed, endMs - QUIET_MS);
+  if (options.busy) startBusyPeriods(world, options.seed, endMs - QUIET_MS);
+  // The other runs have deadlines for stops and takeovers, which assume quick agents.
+  if (options.busy && extras.slow > 0) useRealisticTimes(world, options.seed);
   const hung = options.hanging ? new HungClients(world, options.seed) : undefined;
   hung?.start(endMs - QUIET_MS);
   const dlm = options.dlm ? new DlmWorkload(world, options.seed) : undefined;

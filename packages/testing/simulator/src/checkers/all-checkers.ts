@@ -7,6 +7,7 @@ import type { SimulatedHost } from '../world/host.ts';
 import type { Finding, Report } from './finding.ts';
 import { NeedlessStopChecker } from './l3-needless-stop.ts';
 import { TransitionRateChecker } from './l5-transition-rate.ts';
+import { ProgressChecker } from './l14-progress.ts';
 import { LeaderKnowledge } from './leader-knowledge.ts';
 import { Removals } from './removals.ts';
 import { ExclusiveChecker } from './s1-exclusive.ts';
@@ -46,6 +47,7 @@ export class Checkers {
   readonly removals = new Removals();
   readonly labels: StatusAgeChecker;
   readonly transitions: TransitionRateChecker;
+  readonly progress: ProgressChecker;
   readonly dlm: DlmChecker;
   readonly #knowledge: LeaderKnowledge;
   readonly #livingIncarnation: (host: string) => number | undefined;
@@ -81,6 +83,7 @@ export class Checkers {
     this.needless = new NeedlessStopChecker(report);
     this.labels = new StatusAgeChecker(report);
     this.transitions = new TransitionRateChecker(report);
+    this.progress = new ProgressChecker(report);
     this.dlm = new DlmChecker(report);
     this.order = new OrderChecker({
       dependencies: options.design.dependencies,

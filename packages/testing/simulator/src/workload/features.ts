@@ -16,9 +16,10 @@ const ODDS = {
   settings: 0.15,
   available: 0.25,
 } as const;
+const BUSY_ODDS = 0.25;
 
 /** The options of `runSeed` that a seed of the campaign `faults` draws. */
-export type Features = Pick<SeedOptions, keyof typeof ODDS | 'design'>;
+export type Features = Pick<SeedOptions, keyof typeof ODDS | 'busy' | 'design'>;
 
 /** Draws a seed's features, and sometimes one of the shapes that `drawShape` leaves out. */
 export function drawFeatures(seed: number): Features {
@@ -26,5 +27,9 @@ export function drawFeatures(seed: number): Features {
   const drawn = Object.entries(ODDS).filter(([, odds]) => random.chance(odds));
   const roll = random.unit();
   const shape = roll < 0.12 ? 'object' : roll < 0.15 ? 'large' : undefined;
-  return { ...Object.fromEntries(drawn.map(([name]) => [name, true])), ...(shape && { design: { shape } }) };
+  return {
+    ...Object.fromEntries(drawn.map(([name]) => [name, true])),
+    ...(shape && { design: { shape } }),
+    ...(random.chance(BUSY_ODDS) && { busy: true }),
+  };
 }

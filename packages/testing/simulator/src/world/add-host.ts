@@ -71,6 +71,7 @@ function observerOf(world: WorldContext): ServiceObserver {
     },
     neverStarted: (host, resource) => world.checkers.recovery.foundStopped(host, resource),
     wrongParameters: (host, problem) => world.checkers.report('S20-changes', `on ${host}: ${problem}`),
+    began: (run) => world.checkers.progress.agentBegan(run),
     commanded: (host, run) => {
       world.note(`${host}: ${run.operation} ${run.resource}`);
       world.observeQuorum();

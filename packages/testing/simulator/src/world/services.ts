@@ -73,6 +73,8 @@ export interface ServiceObserver {
   stoppedByAgent(host: string, resource: string): void;
   /** Called when an agent reports a false state. The cluster cannot learn the truth until the agent runs again. */
   lied(host: string, resource: string): void;
+  /** Called when any operation reaches the host's executor. */
+  began(run: AgentRun): void;
   /** Called when an operation in `COMMANDED` reaches the host's executor. */
   commanded(host: string, run: AgentRun): void;
   /** Called when a monitor finds an instance that an agent had falsely reported as stopped. */
@@ -117,6 +119,8 @@ export class HostServices {
   /** The exit code of a promotion that succeeds. */
   promotionCode = 0;
   behavior: AgentBehavior | undefined;
+  /** Returns how long a run takes, in milliseconds, unless `behavior` decides that. */
+  durationOf: ((run: AgentRun) => number | undefined) | undefined;
   /** Runs the actions of the DLM controller's resource, to which `faults` do not apply. */
   dlm: DlmAgent | undefined;
   readonly #active = new Set<string>();
@@ -162,8 +166,9 @@ export class HostServices {
   run(issued: AgentRun, onResult: (result: AgentResult) => void): void {
     const service = serviceOf(issued.resource);
     const run = service === issued.resource ? issued : { ...issued, resource: service };
-    const durationMs = this.behavior?.begin(issued);
+    const durationMs = this.behavior?.begin(issued) ?? this.durationOf?.(run);
     const { queue, random, host, observer } = this.#options;
+    observer.began(run);
     if (COMMANDED.has(run.operation)) observer.commanded(host, run);
     if (run.operation === 'monitor' && run.intervalMs > 0) this.monitoredAtMs.set(run.resource, queue.nowMs);
     const generation = this.#daemonGeneration;
