@@ -103,7 +103,9 @@ export class ResourceSlot {
   instance: StartedInstance | undefined;
   /** Whether a leader may have learned that the instance is stopped or stopping. Only a leader's start ends that. */
   isGivenUp = false;
-  /** Set from the order of a live migration until a leader's start. `failed` once a probe has found the instance here. */
+  /**
+   * Set from the order of a live migration until a leader's start. `failed` once a probe has found the instance here.
+   */
   migration: 'ordered' | 'failed' | undefined;
   /** What a node without quorum does about the failure of the instance, for the status. */
   outage: string | undefined;
@@ -241,8 +243,8 @@ export class ResourceSlot {
   }
 
   /**
-   * Returns why a reload may not begin, or null. It is recorded as a start, and so would hide a failure that its plan did not
-   * know of. Only one is refused, because the next plan knows, and may ignore the failure.
+   * Returns why a reload may not begin, or null. It is recorded as a start, and so would hide a failure that its plan
+   * did not know of. Only one is refused, because the next plan knows, and may ignore the failure.
    */
   takeReloadRefusal({ operation }: Job): string | null {
     if (operation !== 'reload-agent' || !this.hasNewFailure) return null;

@@ -45,9 +45,9 @@ const EXCLUSIONS: Readonly<Record<NonNullable<StartRules['exclusion']>, string>>
 };
 
 /**
- * Returns the stops and starts, in their order, that restart a failed instance and its dependents on this node (rule 15).
- * They follow from the mandatory orders and the present state. Nothing is placed, so scores, fail counts and the age of a
- * failure play no part.
+ * Returns the stops and starts, in their order, that restart a failed instance and its dependents on this node (rule
+ * 15). They follow from the mandatory orders and the present state. Nothing is placed, so scores, fail counts and the
+ * age of a failure play no part.
  *
  * @param stateOf returns the state of the failed instance, or of one that may be active
  */

@@ -50,8 +50,8 @@ export interface StartRules {
 const MANDATORY = OrderFlag.asymmetric | OrderFlag.firstImpliesThen | OrderFlag.thenImpliesFirst;
 
 /**
- * Reads the configuration as a transition would (rule 29), but assigns and schedules nothing. The result gives the rules for
- * the id of a history, or undefined if no such primitive is configured.
+ * Reads the configuration as a transition would (rule 29), but assigns and schedules nothing. The result gives the
+ * rules for the id of a history, or undefined if no such primitive is configured.
  */
 export function readStartRules(
   input: ClusterInformation,

@@ -12,8 +12,8 @@ export interface NotifiedCluster {
 }
 
 /**
- * Remembers the notifications that were delivered, across transitions. They leave no record in a history, so each new plan
- * begins with them again, and frequent aborts would keep it from ever reaching its action.
+ * Remembers the notifications that were delivered, across transitions. They leave no record in a history, so each new
+ * plan begins with them again, and frequent aborts would keep it from ever reaching its action.
  *
  * A notification counts as delivered only while the plan says the same in every variable, and until an instance of its
  * clone is acted on. The agents therefore get what one transition without an abort would have sent them.

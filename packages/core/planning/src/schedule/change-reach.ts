@@ -14,8 +14,9 @@ export type Reach = (action: GraphAction) => boolean;
 const EVERYTHING: Reach = () => true;
 
 /**
- * Returns the actions that a change of the configuration can affect. An edit of existing services and of their constraints
- * reaches the families of those services. Any other change reaches everything, as does one whose reach is in doubt.
+ * Returns the actions that a change of the configuration can affect. An edit of existing services and of their
+ * constraints reaches the families of those services. Any other change reaches everything, as does one whose reach is
+ * in doubt.
  *
  * @param facts the facts of `after`
  */

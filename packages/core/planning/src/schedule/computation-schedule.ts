@@ -128,8 +128,8 @@ export class TransitionSchedule {
   }
 
   /**
-   * Handles a configuration change. Changes in quick succession are batched into one transition. A transition goes on if
-   * the change can affect none of its remaining actions.
+   * Handles a configuration change. Changes in quick succession are batched into one transition. A transition goes on
+   * if the change can affect none of its remaining actions.
    */
   reconfigured(before: Configuration | undefined, after: Configuration): void {
     if (before && hasSamePlacement(before, after)) return;
@@ -147,8 +147,8 @@ export class TransitionSchedule {
   }
 
   /**
-   * Aborts the transitions that still run, because there is other work. That must not wait for their end, and nodes refuse
-   * their commands once a newer transition has begun (rule 7).
+   * Aborts the transitions that still run, because there is other work. That must not wait for their end, and nodes
+   * refuse their commands once a newer transition has begun (rule 7).
    */
   makeWay(): void {
     for (const { walker } of this.#current.walks) {

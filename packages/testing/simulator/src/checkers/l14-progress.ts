@@ -21,8 +21,9 @@ interface Plan {
 }
 
 /**
- * L14: the same plan is not aborted again and again. An abort counts if nothing in the transition has failed, and if its
- * services were notified or reloaded. The count ends when an agent begins to start, stop, promote, demote or migrate one.
+ * L14: the same plan is not aborted again and again. An abort counts if nothing in the transition has failed, and if
+ * its services were notified or reloaded. The count ends when an agent begins to start, stop, promote, demote or
+ * migrate one.
  */
 export class ProgressChecker {
   readonly #report: Report;

@@ -18,8 +18,8 @@ const RANGES: Readonly<Record<string, readonly [number, number]>> = {
 };
 
 /**
- * Makes the agents take as long as real ones. Each operation of a resource has a usual duration, from which a run differs
- * by up to 30 %. The times have a random stream of their own.
+ * Makes the agents take as long as real ones. Each operation of a resource has a usual duration, from which a run
+ * differs by up to 30 %. The times have a random stream of their own.
  */
 export function useRealisticTimes(world: World, seed: number): void {
   const random = new SeededRandom(seed ^ STREAM);

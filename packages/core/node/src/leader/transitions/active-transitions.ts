@@ -79,8 +79,8 @@ export class ActiveTransitions {
   }
 
   /**
-   * Returns the actions that a concurrent transition must stay clear of: those in flight or delayed, and all actions of a
-   * transition that was not aborted, because it has gone on while the concurrent one was computed.
+   * Returns the actions that a concurrent transition must stay clear of: those in flight or delayed, and all actions of
+   * a transition that was not aborted, because it has gone on while the concurrent one was computed.
    */
   reserved(): readonly GraphAction[] {
     return this.walks.flatMap(({ walker }) =>

@@ -89,9 +89,9 @@ export class TransitionWalk implements ActiveTransition {
     const actions: GraphAction[] = [];
     for (let hasSkipped = true; hasSkipped; ) {
       hasSkipped = false;
-      for (const action of this.walker.next(this.#context.nowMs)) {
-        if (notifications.has(action)) hasSkipped = this.walker.complete(action.id, true);
-        else actions.push(action);
+      for (const next of this.walker.next(this.#context.nowMs)) {
+        if (notifications.has(next)) hasSkipped = this.walker.complete(next.id, true);
+        else actions.push(next);
       }
     }
     return actions;
