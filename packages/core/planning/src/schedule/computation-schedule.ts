@@ -106,7 +106,8 @@ export class TransitionSchedule {
   }
 
   #logAbort({ phase }: Walker, reason: string): void {
-    if (phase === 'running')
+    // A transition has just stopped if its last action in flight has failed.
+    if (phase === 'running' || phase === 'stopped')
       this.#log('debug', 'transition-aborted', reason, { transition: this.#current.id });
   }
 
