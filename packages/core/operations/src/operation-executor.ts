@@ -145,6 +145,8 @@ export class OperationExecutor {
     if (check.isConclusiveCheck(running, result)) {
       const probe = { ...running, job: check.checkJob(running), callId: ++this.lastCallId };
       this.#finish(slot, { ...probe, attributes: probe.job.action.attributes }, result, nowMs, wallMs);
+      const isRepeated = slot.queue.some(({ operation }) => operation === 'migrate_to');
+      if (result.rcCode === OCF.ok && !isRepeated) slot.migration = 'failed';
     }
     this.#startNext(slot, nowMs, wallMs);
     this.#recurring.reschedule(slot, nowMs);
@@ -284,11 +286,14 @@ export class OperationExecutor {
       case 'cancel':
         this.#recurring.cancel(command, nowMs);
         return;
-      case 'clear_failcount':
+      case 'clear_failcount': {
+        const slot = this.slots.get(resource.id);
+        if (slot?.hasFailedMonitor) slot.wasCleared = true;
         this.slots.cleanup(resource.id);
         this.#recurring.schedule(nowMs);
         this.intake.reportJobResult(command, 'done', OCF.ok, null);
         return;
+      }
       case 'delete':
       case 'lrm_delete':
         this.slots.forget(resource.id);
@@ -357,13 +362,18 @@ export class OperationExecutor {
     }
     job.request?.respond(outcome);
     if (!isUnrecorded(job)) slot.queue.unshift(check.checkJob(running));
+    // A series of requests must not keep a failure from being noticed.
+    const monitor = slot.queue[0]?.request && slot.dueJob(nowMs);
+    if (monitor) this.#start(slot, monitor, wallMs);
     this.#startNext(slot, nowMs, wallMs);
     this.#recurring.reschedule(slot, nowMs);
   }
 
   #enqueue(slot: ResourceSlot, job: Job, wallMs: number): void {
     this.#makeWay(slot, job);
-    if (slot.running) slot.queue.push(job);
+    const refusal = slot.running ? null : slot.takeReloadRefusal(job);
+    if (refusal !== null) this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
+    else if (slot.running) slot.queue.push(job);
     else this.#start(slot, job, wallMs);
   }
 
@@ -371,7 +381,8 @@ export class OperationExecutor {
   #makeWay(slot: ResourceSlot, job: Job): void {
     slot.isRestarting = false;
     if (GIVING_UP.has(job.operation)) {
-      slot.isGivenUp = true;
+      if (job.operation === 'migrate_to') slot.migration = 'ordered';
+      else slot.isGivenUp = true;
       // A recovery does not wait for a reload.
       if (slot.running && isUnrecorded(slot.running.job)) this.#cancel(slot, 'newer');
     }
@@ -396,7 +407,8 @@ export class OperationExecutor {
         continue;
       }
       if (!token && STARTING.has(job.operation) && !this.#facts.prefersAvailability(slot.id)) continue;
-      const refusal = token ? this.intake.refusalAfterWait({ token, action }, nowMs) : null;
+      const refusal =
+        (token && this.intake.refusalAfterWait({ token, action }, nowMs)) ?? slot.takeReloadRefusal(job);
       if (refusal === null) this.#start(slot, job, wallMs);
       else {
         this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
@@ -443,6 +455,7 @@ export class OperationExecutor {
     const isOrderedStart = job.token !== null && /^(start|migrate_from)$/.test(job.operation);
     if (isOrderedStart) {
       slot.isGivenUp = slot.queue.some(({ operation }) => GIVING_UP.has(operation));
+      slot.migration = undefined;
       slot.interruption = undefined;
     }
     // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.
@@ -575,10 +588,15 @@ export class OperationExecutor {
     )
       return;
     const failed = hasFailed(result.opStatus, result.rcCode, job.targetRc);
+    if (!failed) slot.wasCleared = false;
+    // A failure has a record of its own, and would leave that of the replaced monitor, with its outdated definition.
+    if (recurring && failed && awaitsFirstResult(job, recurring))
+      slot.history.forgetRecurring(job.operation, job.intervalMs);
     slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
     this.changes.changed(slot.id);
     logOperation(this.#outbox, { resource: slot.id, node: this.#facts.name, job, result });
     this.#broken.recorded(slot, result, nowMs);
+    slot.hasNewFailure ||= failed && job.intervalMs > 0;
     const isHarmless = hasReportedFailure(recurring) || (job.operation === 'stop' && this.#neverRan(slot));
     if (failed && !isHarmless) this.#failures.count(slot, job, result, { nowMs, wallMs });
     // The transition that has brought an instance with outdated parameters contains no reload.

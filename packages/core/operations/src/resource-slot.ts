@@ -10,6 +10,7 @@ import { parameterDigest } from '@holdfast/policy-engine';
 import type { ActionOutcome, AgentResult } from '@holdfast/ports';
 import type { ApiRequest, FencingToken } from '@holdfast/protocol';
 import { isSameAgent } from './agent-metadata-cache.ts';
+import { CHANGING } from './job-result.ts';
 import { OperationHistory } from './operation-history.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 import {
@@ -102,10 +103,20 @@ export class ResourceSlot {
   instance: StartedInstance | undefined;
   /** Whether a leader may have learned that the instance is stopped or stopping. Only a leader's start ends that. */
   isGivenUp = false;
+  /**
+   * Set from the order of a live migration until a leader's start. `failed` once a probe has found the instance here.
+   */
+  migration: 'ordered' | 'failed' | undefined;
+  /** What a node without quorum does about the failure of the instance, for the status. */
+  outage: string | undefined;
   /** Whether the instance is part of a restart in place. Its monitors wait, and any other operation ends that. */
   isRestarting = false;
   /** Set from the stop of a restart in place until a start succeeds. `recorded` once the history shows a failure. */
   interruption: 'unrecorded' | 'recorded' | undefined;
+  /** Whether a monitor has failed, and the leader may not have known that when it planned its next command. */
+  hasNewFailure = false;
+  /** Whether a transition has cleared the failure of a monitor, and no operation has succeeded since. */
+  wasCleared = false;
   /** Whether an earlier incarnation left the instance, and this one has no result for it yet. */
   isInherited = false;
   /** Whether the instance found here had another resource name and has stopped. A running monitor is then void. */
@@ -209,7 +220,13 @@ export class ResourceSlot {
     }
     const { options, privateCounts } = this.instance;
     const copy = { ...(options && { options }), ...(privateCounts && { privateCounts }) };
-    return { ...history, copy, ...(this.hasUnmonitoredExit && { exited: true }) };
+    const failsAgain = this.wasCleared && this.hasFailedMonitor;
+    return {
+      ...history,
+      copy,
+      ...(this.hasUnmonitoredExit && { exited: true }),
+      ...(failsAgain && { failsAgain }),
+    };
   }
 
   /**
@@ -223,6 +240,22 @@ export class ResourceSlot {
       recurring.reported = NO_RESULT;
       recurring.nextAtMs = Math.min(recurring.nextAtMs, 0);
     }
+  }
+
+  /**
+   * Returns why a reload may not begin, or null. It is recorded as a start, and so would hide a failure that its plan
+   * did not know of. Only one is refused, because the next plan knows, and may ignore the failure.
+   */
+  takeReloadRefusal({ operation }: Job): string | null {
+    if (operation !== 'reload-agent' || !this.hasNewFailure) return null;
+    this.hasNewFailure = false;
+    return this.hasFailedMonitor ? 'a monitor has failed meanwhile' : null;
+  }
+
+  /** Returns a recurring operation that is due. */
+  dueJob(nowMs: number): Job | undefined {
+    if (this.isRestarting) return undefined;
+    return [...this.recurring.values()].find(({ nextAtMs }) => nextAtMs <= nowMs)?.job;
   }
 
   /** Returns the recurring operation of a job, unless it has been replaced or cancelled since. */
@@ -267,7 +300,35 @@ export class ResourceSlot {
 
   /** Whether no report of this node can have released the instance, and no start of it may still be in progress. */
   get isKept(): boolean {
-    return this.instance !== undefined && this.activeSince > 0 && !this.isGivenUp && !this.hasStuckStart;
+    const mayHaveLeft = this.isGivenUp || this.migration === 'ordered';
+    return this.instance !== undefined && this.activeSince > 0 && !mayHaveLeft && !this.hasStuckStart;
+  }
+
+  /** Whether the service is down, although the history must go on showing that this node has the instance (rule 15). */
+  get isDown(): boolean {
+    return this.interruption !== undefined || this.outage !== undefined;
+  }
+
+  /** The role of the instance, unless it is being changed or is unknown. */
+  get steadyRole(): 'unpromoted' | 'promoted' | undefined {
+    const { role } = this.history;
+    const jobs = this.running ? [this.running.job, ...this.queue] : this.queue;
+    const isChanging = jobs.some(({ operation }) => CHANGING.has(operation));
+    if (isChanging || this.isRestarting || this.interruption) return undefined;
+    return role === 'unpromoted' || role === 'promoted' ? role : undefined;
+  }
+
+  /** The result of a monitor that still fails, or whose agent cannot run. */
+  get monitorFailure():
+    | (Pick<Job, 'operation' | 'intervalMs'> & NonNullable<Recurring['reported']>)
+    | undefined {
+    for (const { job, reported } of this.recurring.values()) {
+      if (reported === undefined || reported.opStatus === OP_STATUS.pending) continue;
+      const { operation, intervalMs, targetRc } = job;
+      if (hasFailed(reported.opStatus, reported.rcCode, targetRc))
+        return { operation, intervalMs, ...reported };
+    }
+    return undefined;
   }
 
   /** Whether the history shows a failure that a restart in place would repair. */

@@ -26,7 +26,7 @@ export {
 export { MigrationHolds } from './migration-holds.ts';
 export type { KeptTransition, PlannerView } from './planner-view.ts';
 export { Planning, type PlanningSources } from './planning.ts';
-export { planRestart } from './restart-plan.ts';
+export { type LocalInstance, planRestart } from './restart-plan.ts';
 export { formatStreak, parseStreak, remainingMs, type Streak, streakAttribute } from './restart-rule.ts';
 export {
   type RunningTransitions,
@@ -35,6 +35,6 @@ export {
 } from './schedule/computation-schedule.ts';
 export type { DelayedRestarts } from './schedule/delayed-restarts.ts';
 export { FailoverPreparation } from './schedule/failover-preparation.ts';
-export { hasSamePlacement, mattersForPlacement } from './schedule/placement-attributes.ts';
+export { mattersForPlacement } from './schedule/placement-attributes.ts';
 export { PolicyEngineWarmup } from './schedule/policy-engine-warmup.ts';
 export { type PlannedRetry, StartRetries } from './schedule/start-retries.ts';

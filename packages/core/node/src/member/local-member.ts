@@ -1,7 +1,13 @@
 import { isBelowFloor, type MemberRecord, type QuorumLossAction } from '@holdfast/cluster-state';
 import { type EndingTimeout, type GraphAction, ownershipSubject } from '@holdfast/model';
-import type { MemberFacts, PersistedNodeState, Runner } from '@holdfast/operations';
-import { currentMeta, OperationExecutor, withAgentMeta } from '@holdfast/operations';
+import {
+  currentMeta,
+  type MemberFacts,
+  OperationExecutor,
+  type PersistedNodeState,
+  type Runner,
+  withAgentMeta,
+} from '@holdfast/operations';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
@@ -134,8 +140,9 @@ export class LocalMember implements MemberFacts {
   restartRefused(instance: string): string | null {
     const { autonomy, replica, lifecycle, nowMs } = this.#context;
     const slot = this.operations.slots.get(instance);
-    if (!slot || lifecycle.isShuttingDown || !autonomy.mayRetryStart(instance, this.name))
-      return 'this node may not act on it';
+    if (!slot) return 'it has not been probed';
+    if (lifecycle.isShuttingDown) return 'this node is shutting down';
+    if (!autonomy.mayRetryStart(instance, this.name)) return 'it is unmanaged or in maintenance';
     const lacksAuthority = this.keepsInstances ? null : this.startsRefused(nowMs);
     return lacksAuthority ?? whyNoRestart(replica.state, replica.facts, this, slot);
   }
