@@ -11,6 +11,7 @@ const ORDER = [
   'unpack',
   'node-criteria',
   'internal-constraints',
+  'obstacles',
   'assign',
   'actions',
   'orderings',

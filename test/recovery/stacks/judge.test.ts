@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Circumstances, type Instance, Instances } from './circumstances.ts';
 import { CONFIGURATIONS } from './configurations.ts';
 import { StepJudge } from './judge.ts';
+import { colocatedAfter, primitive } from './plan.ts';
 import { readStack } from './services.ts';
 import { STACK_CELLS, type StackCell, stackSample } from './table.ts';
 
@@ -11,7 +12,7 @@ function instancesOf(text: string): Instance[] {
 }
 
 interface Story {
-  readonly configuration: keyof typeof CONFIGURATIONS;
+  readonly configuration: keyof typeof CONFIGURATIONS | readonly string[];
   readonly nodes?: readonly string[];
   readonly before: string;
   readonly crashed?: string;
@@ -34,7 +35,12 @@ function symptomsOf(story: Story): string[] {
   facts.hasTicket = story.hasTicket ?? true;
   if (story.standby) facts.standby.add(story.standby);
   const running = new Instances(instancesOf(story.before));
-  const stack = readStack(CONFIGURATIONS[story.configuration].statements(nodes), nodes.length);
+  const { configuration } = story;
+  const statements =
+    typeof configuration === 'string'
+      ? CONFIGURATIONS[configuration].statements(nodes)
+      : configuration.join('\n');
+  const stack = readStack(statements, nodes.length);
   const judge = new StepJudge(stack, facts, () => new Instances(running));
   judge.failed(instancesOf(crashed));
   for (const each of instancesOf(crashed)) running.delete(each);
@@ -111,6 +117,42 @@ it('a service makes room only for one that runs in its place and has no other', 
   expect(symptomsOf({ ...story, started: 'store@n1', unstartable: 'store@n2' })).toEqual([]);
   expect(symptomsOf({ ...story, started: 'store@n1' })).toEqual(['sacrificed']);
 });
+
+it('a service also makes room for one that has moved for the sake of its dependent', () => {
+  const story = {
+    configuration: [
+      ...['store', 'app', 'mail'].map((id) => primitive(id)),
+      ...colocatedAfter('app', 'store'),
+      'colocation apart -inf: mail store\nlocation only mail -inf: n2',
+    ],
+    nodes: ['n1', 'n2'],
+    before: 'mail@n1 store@n2',
+    stopped: 'mail@n1 store@n2',
+    started: 'store@n1 app@n1',
+  } as const;
+  expect(symptomsOf({ ...story, unstartable: 'app@n2' })).toEqual([]);
+  expect(symptomsOf(story)).toEqual(['sacrificed']);
+});
+
+it.each([
+  ['true', ['misplaced'], []],
+  ['false', [], ['disordered']],
+])(
+  'with interleave=%s, a lost instance decides whether the clone below it leaves',
+  (interleave, stays, leaves) => {
+    const story = {
+      configuration: [
+        ...['store', 'app'].map((id) => primitive(id)),
+        `clone stores store\nclone apps app meta interleave=${interleave}\norder later Mandatory: stores apps`,
+      ],
+      before: 'store@n1 store@n2 app@n2',
+      held: 'store@n3 app@n3',
+      standby: 'n1',
+    };
+    expect(symptomsOf(story)).toEqual(stays);
+    expect(symptomsOf({ ...story, stopped: 'store@n1' })).toEqual(leaves);
+  },
+);
 
 it('a broken agent does not excuse an expired ticket', () => {
   const story = {

@@ -38,8 +38,14 @@ export class Possibilities {
     return !isExpelled && !this.#lacksSibling(instance) && this.objectionTo(instance) === undefined;
   }
 
-  /** Returns the possibilities after some instances have gone back to their earlier nodes, if they all can. */
-  afterReturnOf(earlier: readonly Instance[]): Possibilities | undefined {
+  /**
+   * Returns the possibilities after some instances have gone back to their earlier nodes, if they all can, together
+   * with what is now colocated with them.
+   */
+  afterReturnOf(movers: readonly Instance[]): Possibilities | undefined {
+    const earlier = movers.flatMap(({ id, node }) =>
+      this.#siteOf(id).flatMap((each) => (this.#running.nodesOf(each).length > 0 ? { id: each, node } : [])),
+    );
     const moved = this.#after(earlier);
     return earlier.every((each) => moved.#canStart(each)) ? moved : undefined;
   }
@@ -126,7 +132,12 @@ export class Possibilities {
     const hasDied = (each: Instance) =>
       (colocated.has(each.id) || after.has(each.id)) && !this.#running.has(each);
     const isServed = this.chainOf(id).every((each) => each === id || this.#running.nodesOf(each).length > 0);
-    return isServed && !stuck.on(node).some(hasDied) && this.objectionTo(instance) === undefined;
+    const isServedHere = this.#reach(id, (each) => each.colocated).every(
+      (each) => each === id || this.#running.has({ id: each, node }),
+    );
+    return (
+      isServed && isServedHere && !stuck.on(node).some(hasDied) && this.objectionTo(instance) === undefined
+    );
   }
 
   #lacksSibling({ id, node }: Instance): boolean {
@@ -148,6 +159,9 @@ export class Possibilities {
   /** Returns whether an instance cannot be stopped, or has a dependent that could not be stopped and started again. */
   #isPinned(instance: Instance): boolean {
     if (this.#facts.stuck.has(instance) || this.unstoppableDependentOf(instance)) return true;
+    const { lost = '', refreshed } = this.#facts;
+    const unprobed = [...refreshed].filter((id) => this.#running.nodesOf(id).length === 0);
+    if (unprobed.some((id) => this.#mustStopBefore({ id, node: lost }, instance))) return true;
     const waiting = [...this.#running].filter(({ id }) => this.#awaitsLostNode(id));
     if (waiting.some((each) => each.id === instance.id || this.#mustStopBefore(each, instance))) return true;
     return [...this.#facts.stuck.on(instance.node)].some(({ id }) => this.chainOf(id).includes(instance.id));
@@ -159,23 +173,23 @@ export class Possibilities {
     return providers.some((each) => this.#facts.stuck.has({ id: each, node }));
   }
 
-  /** Of a clone, a dependent needs only the instance on its own node. */
+  /** Of a clone, a dependent needs only the instance on its own node, unless it is a clone without `interleave`. */
   #mustStopBefore(dependent: Instance, provider: Instance): boolean {
-    const { held, stuck } = this.#facts;
-    return [...this.#service(dependent.id).after].some((id) => {
-      const { isClone } = this.#service(id);
-      if (id === provider.id) return !isClone || dependent.node === provider.node;
-      const [node = dependent.node] = isClone
-        ? []
-        : [this.#running, held, stuck].flatMap((each) => each.nodesOf(id));
-      return this.#mustStopBefore({ id, node }, provider);
+    const { after, copy, needsWholeClones } = this.#service(dependent.id);
+    return [...after].some((id) => {
+      const isLocal = this.#service(id).isClone && (!needsWholeClones || copy.has(id));
+      if (id === provider.id) return !isLocal || dependent.node === provider.node;
+      const nodes = isLocal ? [dependent.node] : this.#facts.dataNodes;
+      return nodes.some((node) => this.#mustStopBefore({ id, node }, provider));
     });
   }
 
   #hasRoom({ id, node }: Instance): boolean {
-    const ids = new Set(
-      [...this.#running.on(node), ...this.#facts.stuck.on(node), { id }].map((each) => each.id),
-    );
+    // An instance that has died keeps its share until it can be stopped.
+    const unstopped = this.#facts.stuck
+      .on(node)
+      .flatMap((stuck) => this.#reach(stuck.id, ({ colocated, after }) => colocated.intersection(after)));
+    const ids = new Set([...this.#running.on(node).map((each) => each.id), ...unstopped, id]);
     const load = [...ids].reduce((sum, each) => sum + this.#service(each).load, 0);
     return this.#service(id).load === 0 || load <= (this.#stack.capacities.get(node) ?? load);
   }

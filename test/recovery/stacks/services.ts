@@ -20,6 +20,8 @@ export interface Service {
   /** The number of nodes on which it runs if it can. */
   readonly limit: number;
   readonly isClone: boolean;
+  /** Whether it is a clone without `interleave`, which waits for every instance of a clone that it starts after. */
+  needsWholeClones: boolean;
   /** Whether its providers move for its sake. */
   readonly isCritical: boolean;
   readonly load: number;
@@ -69,6 +71,7 @@ function serviceOf({ id, type = '', meta, utilization }: Primitive, instances?: 
     agent: type,
     limit: instances ?? 1,
     isClone: instances !== undefined,
+    needsWholeClones: false,
     isCritical: valueIn(meta, 'critical') !== 'false',
     load: Number(valueIn(utilization, 'memory') ?? 0),
     colocated: new Set(),
@@ -89,6 +92,7 @@ function addResource(members: Map<string, readonly Service[]>, resource: Resourc
   const services = primitives.map((each) => serviceOf(each, instances));
   for (const [at, service] of services.entries()) {
     members.set(service.id, [service]);
+    service.needsWholeClones = service.isClone && valueIn(resource.meta, 'interleave') !== 'true';
     if (service.isClone) for (const { id } of services) service.copy.add(id);
     if (at > 0) stackOn(service, services[at - 1] as Service);
   }

@@ -16,24 +16,17 @@ import { buildGraph } from './graph/build-graph.ts';
 import { deferMovesUntilFenced, healthyInstances } from './graph/defer-moves-until-fenced.ts';
 import { loopedMigrations } from './graph/looped-migrations.ts';
 import { createInternalConstraints } from './internal-constraints/internal-constraints.ts';
-import { applyNodeCriteria } from './node-criteria/apply-node-criteria.ts';
+import { applyNodeCriteria, banDelayedInstances } from './node-criteria/apply-node-criteria.ts';
 import { banCrashLoops, type CrashLoopBan } from './node-criteria/crash-loop-bans.ts';
 import { delayFailbacks } from './node-criteria/failback-delay.ts';
-import { followFixedPartners } from './node-criteria/fixed-partners.ts';
 import { applyHealth } from './node-criteria/health.ts';
 import { banUnreadyNodes } from './node-criteria/readiness-bans.ts';
+import { applyObstacles, hasObstacles } from './obstacles/apply-obstacles.ts';
+import { Dependencies } from './obstacles/dependencies.ts';
+import { fenceStuck, stuckWithoutTicket } from './obstacles/lost-tickets.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
-import { Dependencies } from './orderings/dependencies.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
 import { costlyBans } from './review/costly-bans.ts';
-import {
-  avoidFutileStops,
-  explainBlockedRecoveries,
-  type FutileStops,
-  findFutileStops,
-  hasObstacles,
-} from './review/futile-stops.ts';
-import { fenceStuck, stuckWithoutTicket } from './review/lost-tickets.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
 import { unpackAbsentNodes } from './unpack/absent-nodes.ts';
@@ -43,12 +36,13 @@ import { unpackRestrictions } from './unpack/restrictions.ts';
 
 /** Computes the next transition (placement and action graph) from configuration and status. It is a pure function. */
 export function computeTransition(input: ClusterInformation, options: ComputeOptions = {}): PolicyResult {
-  let plan = feasiblePlan(input, options, new Set());
+  let plan = computeOnce(input, options, { lifted: new Set() });
   for (;;) {
     const { lifted } = plan.corrections;
     const plans = new Map<string, Plan>();
     const without = (keys: readonly string[]): Plan => {
-      const known = plans.get(keys.join()) ?? feasiblePlan(input, options, new Set([...lifted, ...keys]));
+      const known =
+        plans.get(keys.join()) ?? computeOnce(input, options, { lifted: new Set([...lifted, ...keys]) });
       plans.set(keys.join(), known);
       return known;
     };
@@ -61,34 +55,8 @@ export function computeTransition(input: ClusterInformation, options: ComputeOpt
   return (unmoved.size === 0 ? plan : computeOnce(input, options, { ...plan.corrections, unmoved })).result;
 }
 
-/** Returns a plan that interrupts no healthy instance in vain. Each round exempts at least one more instance. */
-function feasiblePlan(input: ClusterInformation, options: ComputeOptions, lifted: ReadonlySet<string>): Plan {
-  let corrections: Corrections = {
-    lifted,
-    unplaced: new Map(),
-    kept: new Map(),
-    recoveredInPlace: new Map(),
-  };
-  let plan = computeOnce(input, options, corrections);
-  const stuck = plan.dependencies ? stuckWithoutTicket(plan.state, plan.dependencies) : [];
-  if (stuck.length > 0) {
-    corrections = { ...corrections, stuck: new Set(stuck) };
-    plan = computeOnce(input, options, corrections);
-  }
-  for (; ; plan = computeOnce(input, options, corrections)) {
-    const found = plan.dependencies && findFutileStops(plan.state, plan.dependencies, corrections);
-    if (!found || found.unplaced.size + found.kept.size + found.recoveredInPlace.size === 0) return plan;
-    corrections = {
-      ...corrections,
-      unplaced: new Map([...corrections.unplaced, ...found.unplaced]),
-      kept: new Map([...corrections.kept, ...found.kept]),
-      recoveredInPlace: new Map([...corrections.recoveredInPlace, ...found.recoveredInPlace]),
-    };
-  }
-}
-
 /** What earlier runs of the engine on the same input have found. */
-interface Corrections extends FutileStops {
+interface Corrections {
   /** The keys of the bans for crash loops and unready nodes that would cost a service. */
   readonly lifted: ReadonlySet<string>;
   /** The ids of the instances whose nodes are fenced, because a ticket cannot be given up otherwise. */
@@ -102,8 +70,6 @@ interface Plan {
   readonly state: ClusterState;
   readonly corrections: Corrections;
   readonly bans: readonly CrashLoopBan[];
-  /** Only if the input has obstacles. */
-  readonly dependencies: Dependencies | undefined;
 }
 
 function computeOnce(input: ClusterInformation, options: ComputeOptions, corrections: Corrections): Plan {
@@ -121,16 +87,20 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   const nodes = readNodeModes(state);
   unpackAbsentNodes(context, ['lost', 'fenced']);
   unpackRestrictions(state);
-  avoidFutileStops(state, corrections);
   delayFailbacks(state);
   applyNodeCriteria(state);
+  createInternalConstraints(state);
+  const dependencies = hasObstacles(state) ? new Dependencies(state) : undefined;
+  const stuck = dependencies && !corrections.stuck ? stuckWithoutTicket(state, dependencies) : [];
+  // A fencing changes how the rest of the input is read.
+  if (stuck.length > 0) return computeOnce(input, options, { ...corrections, stuck: new Set(stuck) });
+  if (dependencies) applyObstacles(state, dependencies);
+  // These bans pass or may be lifted, so nothing is concluded from them about what can run.
+  banDelayedInstances(state);
   const unready = banUnreadyNodes(state, lifted, options.needsReadyNodes === true);
   const loops = banCrashLoops(state, lifted);
   state.avoided = loops.filter(({ instances }) => instances.length > 0);
   const bans = [...unready, ...loops];
-  createInternalConstraints(state);
-  const dependencies = hasObstacles(state) ? new Dependencies(state) : undefined;
-  if (dependencies) followFixedPartners(state);
   handleConfigurationChanges(state);
   // Pacemaker stops a healthy resource for a move even if the start must wait for fencing; Holdfast defers the stop.
   const healthy = state.pacemakerCompatible ? undefined : healthyInstances(state);
@@ -138,7 +108,6 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
   applyOrderings(state, dependencies);
-  if (dependencies) explainBlockedRecoveries(state, dependencies);
   scheduleStrayStops(state);
   const decisions = summarise(state);
   createNotifications(state);
@@ -147,7 +116,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   const built = buildGraph(state, (resource, node) => resourceParameters(state, resource, node));
   const graph = healthy ? deferMovesUntilFenced(built, healthy) : built;
   const result = new ComputedTransition({ input, options, state, graph, decisions, instances, nodes });
-  return { result, state, corrections, bans, dependencies };
+  return { result, state, corrections, bans };
 }
 
 interface Computed {

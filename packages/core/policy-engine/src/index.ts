@@ -8,6 +8,7 @@ export { nodeProblem } from './explain/explain.ts';
 export { formatExplanation } from './explain/explanation-text.ts';
 export { describeFailure, FAILURE_SOURCES } from './explain/failure-text.ts';
 export { type InstanceState, isPromotable, shownRole, type TicketNeed } from './explain/instance-state.ts';
+export { keptInPlace } from './explain/kept-in-place.ts';
 export type { NodeModes } from './explain/node-modes.ts';
 export { summarizeResource } from './explain/resource-summary.ts';
 export { describeSource } from './explain/score-source-text.ts';

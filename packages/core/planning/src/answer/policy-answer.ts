@@ -9,6 +9,7 @@ import {
   FAILURE_SOURCES,
   FENCING_OPERATIONS,
   type InstanceState,
+  keptInPlace,
   type NodeModes,
   type PolicyResult,
   type TicketNeed,
@@ -113,7 +114,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     awaitedResources: awaitedResources(result),
     uniqueInstances: uniqueInstances(result),
     postponed: postponed(result),
-    kept: keptInPlace(result),
+    kept: keptInPlace(result.state),
     instances: result.instances,
     usedNodes: [...usedNodes],
     nodes: result.nodes,
@@ -142,13 +143,6 @@ function uniqueInstances({ state }: PolicyResult): string[] {
   return state.allResources
     .filter(({ isPrimitive, unique, id, configured }) => isPrimitive && unique && id !== configured.id)
     .map(({ id }) => id);
-}
-
-function keptInPlace({ state }: PolicyResult): Record<string, string> {
-  const kept = state.allResources.filter(({ isKept, recoveryObstacle }) => isKept || recoveryObstacle);
-  return Object.fromEntries(
-    kept.map((each) => [each.configured.id, each.recoveryObstacle ?? each.obstacle ?? '']),
-  );
 }
 
 /** Returns the moves and restarts that wait for fencing. No other stop has a fencing action among its inputs. */

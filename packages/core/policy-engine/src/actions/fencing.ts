@@ -70,6 +70,7 @@ function createShutdown(state: ClusterState, node: NodeInstance): Action {
     if (resource.maintenance || node.maintenance) continue;
     // Unmanaged resources do not delay the shutdown, unless they are blocked.
     if (!resource.managed && !resource.blocked && !resource.hasBrokenAgent) continue;
+    if (resource.pin !== undefined) continue;
     action.flags &= ~ActionFlag.optional;
     addOrdering(state, { action }, { action: down }, OrderFlag.ordered | OrderFlag.unrunnableFirstBlocks);
   }

@@ -85,9 +85,10 @@ function isRunning(instance: ResourceInstance): boolean {
   return instance.runningOn.length > 0;
 }
 
-/** Returns whether an active part of an instance is unmanaged, which includes one that failed to stop. */
+/** Returns whether an active part of an instance is pinned or unmanaged, which includes one that failed to stop. */
 function isStuck(instance: ResourceInstance): boolean {
-  return instance.isPrimitive ? isRunning(instance) && !instance.managed : instance.children.some(isStuck);
+  if (!instance.isPrimitive) return instance.children.some(isStuck);
+  return isRunning(instance) && (!instance.managed || instance.pin !== undefined);
 }
 
 function instanceNode(instance: ResourceInstance): NodeInstance | undefined {

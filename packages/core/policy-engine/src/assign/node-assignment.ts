@@ -21,6 +21,7 @@ export type Assign = (
 /**
  * Assigns a resource and its children to a node, or to none, and returns whether that changed anything. Without
  * `force`, an unavailable or banned node counts as none. With `stopIfFail`, a resource without a node is stopped.
+ * A pinned instance accepts only its own node.
  */
 export function assignTo(
   resource: ResourceInstance,
@@ -32,6 +33,7 @@ export function assignTo(
     for (const child of resource.children) changed = assignTo(child, wanted, options) || changed;
     return changed;
   }
+  if (resource.pin !== undefined && wanted !== resource.pin.node) return false;
   let node = wanted;
   if (!options.force && node !== undefined) {
     // A guest node is assumed to come up. If it does not, starts there show as blocked instead of being dropped.

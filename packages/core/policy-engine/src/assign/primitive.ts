@@ -123,7 +123,15 @@ function assignBestNode(
     if (score >= allowed.score(best.index) && score >= 0 && isAvailable(prefer)) chosen = prefer;
   }
   if (chosen === undefined && best !== undefined) chosen = keepIfEqual(resource, best);
-  assignTo(resource, chosen, { force: false, stopIfFail });
+  if (resource.pin === undefined) assignTo(resource, chosen, { force: false, stopIfFail });
+  else assignPinned(resource, resource.pin.node, chosen);
+}
+
+/** Leaves an instance on its node, and marks it if it would have gone. A clone may offer a better node to another. */
+function assignPinned(resource: ResourceInstance, node: NodeInstance, best: NodeInstance | undefined): void {
+  const isAllowed = isAvailable(node) && resource.allowed.score(node.index) >= 0;
+  if (!isAllowed || (best !== node && !resource.top(true).isCollective)) resource.isKept = true;
+  assignTo(resource, node, { force: !isAllowed, stopIfFail: false });
 }
 
 function keepIfEqual(resource: ResourceInstance, best: NodeInstance): NodeInstance {

@@ -6,6 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
 import { isAvailable, isGuestHosted } from '../steps/node-available.ts';
+import { promotionScore } from '../steps/promotion-score.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
 import { applyColocation } from './colocation.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
@@ -13,7 +14,6 @@ import { mergeScores } from './colocation-scores.ts';
 import { instanceComparison } from './instance-order.ts';
 import { currentRoleOf, homeOf, nextRoleOf } from './instance-placement.ts';
 import { resetCounts } from './instances.ts';
-import { promotionScore } from './promotion-score.ts';
 
 /*
  * Chooses which instances of a promotable clone are promoted.
@@ -54,9 +54,12 @@ export function chooseRoles(state: ClusterState, clone: ResourceInstance): void 
   const options = clone.clone;
   if (options === undefined) return;
   options.promotedCount = 0;
+  preferPinnedRoles(clone, options.promotedMax);
   for (const instance of clone.children) {
     recordPromotionScore(state, instance);
-    const node = mayPromote(state, clone, instance) ? nodeForPromotion(clone, instance) : undefined;
+    const node =
+      nodeOfPinnedRole(instance) ??
+      (mayPromote(state, clone, instance) ? nodeForPromotion(clone, instance) : undefined);
     if (node === undefined) {
       setRoles(instance, Role.unpromoted, 'unpromoted instance');
       continue;
@@ -66,6 +69,20 @@ export function chooseRoles(state: ClusterState, clone: ResourceInstance): void 
     setRoles(instance, Role.promoted, 'promoted instance');
     options.promotedCount++;
   }
+}
+
+function nodeOfPinnedRole(instance: ResourceInstance): NodeInstance | undefined {
+  return instance.primitives().find(({ pin }) => pin?.holdsRole)?.pin?.node;
+}
+
+/** Moves the instances whose role is pinned to the front, and marks those that would have been demoted. */
+function preferPinnedRoles(clone: ResourceInstance, promotedMax: number): void {
+  const pinned = clone.children.filter(nodeOfPinnedRole);
+  if (pinned.length === 0) return;
+  for (const instance of pinned)
+    if (instance.sortIndex < 0 || clone.children.indexOf(instance) >= promotedMax)
+      for (const each of instance.primitives()) each.isKept = true;
+  clone.children = [...pinned, ...clone.children.filter((each) => !pinned.includes(each))];
 }
 
 function countAsUnpromoted(instance: ResourceInstance): void {

@@ -34,7 +34,7 @@ export function resetCapacities(state: ClusterState): void {
 
 /** Returns the node on which an obstacle keeps a primitive. It takes its capacity there whatever its priority. */
 function reservedNode(resource: ResourceInstance): NodeInstance | undefined {
-  return resource.isPrimitive && resource.obstacle !== undefined ? currentNode(resource) : undefined;
+  return resource.isPrimitive && resource.obstacle !== undefined ? currentNode(resource) : resource.pin?.node;
 }
 
 /** Subtracts a resource's utilization, even if the node lacks it: an unmanaged resource may run anywhere. */

@@ -60,6 +60,7 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   const ofMember = describeMemberObstacle(resource, node);
   if (ofMember !== undefined) return ofMember;
   if (resource.obstacle !== undefined && score > -INFINITY_SCORE) return resource.obstacle;
+  if (resource.isKept && resource.pin && score > -INFINITY_SCORE) return resource.pin.reason;
   if (score <= -INFINITY_SCORE) {
     const bans = contributions.filter((part) => part.score <= -INFINITY_SCORE).map(({ source }) => source);
     const later =

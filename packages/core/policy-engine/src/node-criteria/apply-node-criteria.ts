@@ -15,14 +15,17 @@ export function applyNodeCriteria(state: ClusterState): void {
   if (state.options.shutdownLock) for (const resource of state.resources) lockToNode(state, resource);
   const failing = state.nodes.filter(hasFailures);
   for (const resource of state.resources) banAfterFailures(state, resource, failing);
-  for (const { banned, node } of delayedInstances(state))
-    adjustScore(banned, node, -INFINITY_SCORE, 'repeated failures');
   for (const resource of state.resources) {
     if (resource.exclusiveDiscovery) for (const node of state.nodes) restrictDiscovery(resource, node);
   }
   // The load is balanced only once it is known what becomes of a lost node, so that nothing moves twice.
   const least = state.nodes.some(({ lost }) => lost) ? 1 : 0;
   for (const resource of state.resources) applyStickiness(state, resource, least);
+}
+
+export function banDelayedInstances(state: ClusterState): void {
+  for (const { banned, node } of delayedInstances(state))
+    adjustScore(banned, node, -INFINITY_SCORE, 'repeated failures');
 }
 
 /** Adds stickiness if a resource is managed and active on exactly one node where it is still allowed. */

@@ -1,4 +1,5 @@
 import { currentRoleOf } from '../assign/instance-placement.ts';
+import type { Dependencies } from '../obstacles/dependencies.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { OrderFlag, type Ordering } from '../state/ordering.ts';
@@ -9,7 +10,6 @@ import { createAction, operationKey } from '../steps/create-action.ts';
 import { blockDependents } from './block-dependents.ts';
 import { blockHeldStarts } from './block-held-starts.ts';
 import { blockUnsafeStarts } from './block-unsafe-starts.ts';
-import type { Dependencies } from './dependencies.ts';
 import { effectiveFlags } from './effective-flags.ts';
 import { orderProbes, orderRequiredStops } from './order-probes.ts';
 import { OrderingResolver } from './ordering-resolver.ts';

@@ -1,15 +1,17 @@
+import type { Dependencies, Dependency } from '../obstacles/dependencies.ts';
+import { describeLostProvider } from '../obstacles/unstartable.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { blockAction } from './block-unsafe-starts.ts';
-import type { Dependencies, Dependency } from './dependencies.ts';
 import type { OrderingResolver } from './ordering-resolver.ts';
 
 /**
  * Blocks the starts and promotions that a restriction holds back, and those that are ordered after an instance on a
  * lost node. Nothing is known of that instance, so it permits no start (S7), and demands no stop either.
+ * `obstacles/` has foreseen most of this. Safety rests on this check, which reads the actual assignment.
  */
 export function blockHeldStarts(
   state: ClusterState,
@@ -19,11 +21,12 @@ export function blockHeldStarts(
   const hasLost = state.nodes.some(({ lost, running }) => lost && running.length > 0);
   for (const action of hasLost ? state.actions : [])
     if (action.is(ActionFlag.minRunnable)) holdIfTooFew(action);
-  for (const instance of state.allResources) {
-    if (!instance.isPrimitive || !instance.managed) continue;
-    for (const each of hasLost ? dependencies.of(instance) : []) holdIfLost(instance, each);
-    block(resolver, instance, 'start', instance.startHold);
-    block(resolver, instance, 'promote', instance.promoteHold);
+  for (const service of dependencies.services) {
+    const { instance, isRole } = service;
+    if (!instance.managed) continue;
+    for (const each of hasLost ? dependencies.of(service) : []) holdIfLost(instance, each);
+    if (isRole) block(resolver, instance, 'promote', instance.promoteHold);
+    else block(resolver, instance, 'start', instance.startHold);
   }
 }
 
@@ -49,7 +52,7 @@ function holdIfTooFew({ before, after, requiredRunnableBefore }: Action): void {
 }
 
 function hold(instance: ResourceInstance, lost: ResourceInstance, isOfPromoted: boolean): void {
-  const reason = `it depends on ${lost.configured.id}, which waits for ${lost.runningOn.at(-1)?.name} to be fenced`;
+  const reason = describeLostProvider(lost);
   if (isOfPromoted) instance.promoteHold ??= reason;
   else instance.startHold ??= reason;
 }

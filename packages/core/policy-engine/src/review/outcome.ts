@@ -2,11 +2,6 @@ import { ActionFlag } from '../state/action.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 
-/** Returns whether the plan requires an operation of an instance, even if it cannot run. */
-export function requires({ actionsByTask }: ResourceInstance, task: string): boolean {
-  return actionsByTask.get(task)?.some((action) => !action.is(ActionFlag.optional)) === true;
-}
-
 /** Returns whether the plan requires an operation of an instance that cannot run. */
 export function isBlockedFrom({ actionsByTask }: ResourceInstance, task: string): boolean {
   const { optional, runnable } = ActionFlag;

@@ -13,6 +13,13 @@ import { Role } from './role.ts';
 export type ResourceKind = 'primitive' | 'group' | 'clone' | 'bundle';
 export type MultipleActive = 'stop_start' | 'stop_only' | 'block' | 'stop_unexpected';
 
+export interface Pin {
+  readonly node: NodeInstance;
+  readonly reason: string;
+  /** Whether the instance must also stay promoted. */
+  readonly holdsRole: boolean;
+}
+
 /** A resource of any kind, or one instance of a cloned resource. See `role.ts` for the conventions. */
 export class ResourceInstance {
   readonly index: number;
@@ -112,10 +119,14 @@ export class ResourceInstance {
   hasBrokenAgent = false;
   /** Why the cluster leaves this active instance alone, although the operator has not unmanaged it. */
   obstacle: string | undefined = undefined;
-  /** Whether it is left alone only because its stop would be futile. */
+  /** Set if an obstacle elsewhere forbids its move or restart. It is otherwise managed as usual. */
+  pin: Pin | undefined = undefined;
+  /** Whether its pin has prevented a move, a stop or a restart. */
   isKept = false;
-  /** Why a failed instance cannot be stopped for its recovery. */
-  recoveryObstacle: string | undefined = undefined;
+  /** For a failed instance, names a dependent that cannot be acted on. */
+  neededBy: string | undefined = undefined;
+  /** Whether it is not known to be active, but a lost node may run it. */
+  isUnaccounted = false;
   /** Why the instance may not start. */
   startHold: string | undefined = undefined;
   /** Why the instance may not be promoted. */

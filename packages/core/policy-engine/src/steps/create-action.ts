@@ -8,6 +8,7 @@ import { isStartDelayed } from './delayed-start.ts';
 import { canFence } from './fence-action.ts';
 import { fenceNode } from './fence-node.ts';
 import { type ActionSpec, newAction } from './new-action.ts';
+import { isRefusedByPin } from './obstacles.ts';
 
 /** Returns the key that identifies an operation: `RSC_TASK_INTERVALMS`. */
 export function operationKey(id: string, task: string, intervalMs: number): string {
@@ -36,7 +37,10 @@ export function createAction(
   if (resource !== undefined) {
     // Non-recurring operations of unmanaged resources are always optional. Pseudo-actions are harmless and exempt.
     const isOnce = action.intervalMs === 0 && !action.is(ActionFlag.pseudo);
-    if (action.node !== undefined && !resource.managed && isOnce) {
+    if (
+      (action.node !== undefined && !resource.managed && isOnce) ||
+      (!init.optional && isRefusedByPin(action))
+    ) {
       action.flags |= ActionFlag.optional;
     } else if (!init.optional) {
       action.flags &= ~ActionFlag.optional;

@@ -55,15 +55,22 @@ function restrict(
     return;
   }
   for (const instance of resource.primitives()) {
-    if (restriction.kind === 'hold')
-      hold(state, instance, HOLDS[restriction.reason](node.name), restriction.role);
+    if (restriction.kind === 'hold') hold(state, instance, node, restriction);
     else if (!instance.runningOn.includes(node)) continue;
     else if (restriction.kind === 'keep') keepInPlace(instance, 'its live migration has failed');
     else if (restriction.kind === 'no-migration') instance.allowMigrate = false;
   }
 }
 
-function hold(state: ClusterState, instance: ResourceInstance, reason: string, role?: 'Promoted'): void {
+function hold(
+  state: ClusterState,
+  instance: ResourceInstance,
+  node: NodeInstance,
+  { reason: code, role }: Extract<Restriction, { kind: 'hold' }>,
+): void {
+  const reason = HOLDS[code](node.name);
+  if ((code === 'unprobed' || code === 'unrecorded') && role === undefined && instance.runningOn.length === 0)
+    instance.isUnaccounted = true;
   instance.promoteHold ??= reason;
   if (role !== undefined || instance.startHold !== undefined) return;
   if (instance.runningOn.length > 0) instance.startHold = reason;

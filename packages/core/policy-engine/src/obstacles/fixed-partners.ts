@@ -1,4 +1,4 @@
-import { INFINITY_SCORE } from '@holdfast/model';
+import { addScores, INFINITY_SCORE } from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Colocation } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
@@ -6,11 +6,17 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { addLocation, adjustScore } from '../steps/locations.ts';
 import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
+import { promotionScore } from '../steps/promotion-score.ts';
+import { mayRunOn, promotedLocationScores } from './services.ts';
 
 /*
  * A mandatory colocation is normally met by placing its dependent. If an obstacle keeps the dependent where it is, the
- * primary must meet it instead. No instance is taken from a node on which it works.
+ * primary must meet it instead. No instance is taken from a node on which it works, and a primary that cannot be beside
+ * the dependent runs elsewhere: the colocation is broken either way.
  */
+
+/** How soon the engine checks again whether the promoted role is still worth reserving for a node. */
+const RECHECK_SECONDS = 10;
 
 export function followFixedPartners(state: ClusterState): void {
   for (const colocation of state.colocations) {
@@ -24,18 +30,44 @@ function followDependent(state: ClusterState, colocation: Colocation): void {
   const { dependent, dependentRole, primary, primaryRole, score, nodeAttribute } = colocation;
   const fixed = dependent
     .primitives()
-    .filter(({ obstacle, role }) => obstacle && (dependentRole !== Role.promoted || role === Role.promoted));
+    .filter(({ obstacle, pin, role }) =>
+      dependentRole === Role.promoted
+        ? (obstacle && role === Role.promoted) || pin?.holdsRole
+        : obstacle || pin,
+    );
   const placeOf = (node: NodeInstance) => (nodeAttribute ? node.attributes.get(nodeAttribute) : node.name);
   const places = new Set(
     fixed.flatMap(({ runningOn }) => runningOn.filter(({ online }) => online)).map(placeOf),
   );
   // A clone can serve the dependent and still run elsewhere.
   if (places.size === 0 || (score > 0 && primary.isCollective && primaryRole !== Role.promoted)) return;
+  const beside = state.nodes.filter((node) => places.has(placeOf(node)));
+  // A primary that works there has been pinned.
+  const isMet = beside.some((node) => worksOn(primary, node, primaryRole));
+  if (score > 0 && (isMet || !beside.some((node) => mayServeOn(primary, node, primaryRole)))) return;
   const nodes = state.nodes.filter(
     (node) => places.has(placeOf(node)) === score < 0 && !worksOn(primary, node, primaryRole),
   );
+  // An instance that comes back without a promotion score causes no new transition.
+  if (score > 0 && primaryRole === Role.promoted) state.recheckBy(state.nowSeconds + RECHECK_SECONDS);
   const relation = score > 0 ? 'must run with it' : 'must not run with it';
   ban(state, primary, primaryRole, nodes, `${dependent.id} ${relation}, and cannot be moved`);
+}
+
+function mayServeOn(primary: ResourceInstance, node: NodeInstance, role: Role): boolean {
+  const instances = primary.primitives();
+  if (role !== Role.promoted)
+    return instances.every((instance) => mayRunOn({ instance, isRole: false }, node));
+  // An instance that is yet to be restarted gets its promotion score afterwards.
+  const running = instances.filter((each) => worksOn(each, node));
+  const isEligible = (each: ResourceInstance) => {
+    const { score, isDefault } = promotionScore(each, node);
+    return each.managed && promotedLocationScores(each, node).reduce(addScores, isDefault ? -1 : score) >= 0;
+  };
+  return (
+    instances.some((instance) => mayRunOn({ instance, isRole: true }, node)) &&
+    (running.length === 0 || running.some(isEligible))
+  );
 }
 
 /** An instance whose agent cannot run may have died unnoticed, so a dependent starts beside another one if it can. */

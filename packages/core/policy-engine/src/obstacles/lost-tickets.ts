@@ -1,10 +1,11 @@
-import type { Dependencies } from '../orderings/dependencies.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { TicketDependency } from '../state/constraints.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { canFence } from '../steps/fence-action.ts';
 import { fenceNode } from '../steps/fence-node.ts';
+import type { Dependencies } from './dependencies.ts';
+import { isActive, workingNode } from './services.ts';
 
 // Another site may take a ticket at any time, so no obstacle may keep a resource running without it (rule 27).
 
@@ -15,8 +16,14 @@ export function stuckWithoutTicket(state: ClusterState, dependencies: Dependenci
     .filter(({ hasBrokenAgent, obstacle }) => hasBrokenAgent && obstacle !== undefined)
     .filter(({ runningOn }) => runningOn.some((node) => !node.unclean && canFence(state, node)))
     .filter((stuck) =>
-      [...dependencies.closureOf([stuck])].some(
-        (each) => (each.managed || each.obstacle) && evictions(each).some(({ ticket }) => !ticket.granted),
+      [
+        ...dependencies.closureOf([
+          ...dependencies.servicesOf(stuck),
+          ...dependencies.servicesOf(stuck, true).filter(isActive),
+        ]),
+      ].some(
+        ({ instance: each }) =>
+          (each.managed || each.obstacle) && evictions(each).some(({ ticket }) => !ticket.granted),
       ),
     )
     .map(({ id }) => id);
@@ -30,14 +37,15 @@ export function fenceStuck(state: ClusterState, stuck: ReadonlySet<string>): voi
 
 /** Yields the dependents of lost instances that lack their ticket. Those have no stop that would take them along. */
 export function* dependentsOfEvicted(
-  instances: readonly ResourceInstance[],
   dependencies: Dependencies,
-): Generator<[id: string, reason: string]> {
-  for (const instance of instances) {
+): Generator<[ResourceInstance, reason: string]> {
+  for (const service of dependencies.services) {
+    if (!service.instance.managed || workingNode(service) === undefined) continue;
     const provider = dependencies
-      .providersOf(instance)
+      .needsOf(service)
+      .map((need) => need.provider.instance)
       .find((each) => each.isLost && evictions(each).length > 0);
-    if (provider) yield [instance.id, `it depends on ${provider.configured.id}, which lacks its ticket`];
+    if (provider) yield [service.instance, `it depends on ${provider.configured.id}, which lacks its ticket`];
   }
 }
 

@@ -1,0 +1,112 @@
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { Dependencies, Dependency, Need } from './dependencies.ts';
+import { lacksTicket } from './lost-tickets.ts';
+import { fixpoint, isActive, isDisabled, mayRunOn, type Service, workingNode } from './services.ts';
+import type { Hindrance } from './unstartable.ts';
+
+export interface Circumstances {
+  readonly state: ClusterState;
+  readonly dependencies: Dependencies;
+  readonly unstartable: ReadonlyMap<Service, Hindrance>;
+  /** The services on which an instance that cannot be acted on relies. */
+  readonly anchored: ReadonlyMap<Service, unknown>;
+}
+
+/**
+ * The working services that must end whatever that costs: for a recovery, a lost ticket or a shutdown, or because the
+ * operator has disabled them or a provider. Keeping them would break an order, or hold up the recovery.
+ */
+export class InevitableStops {
+  readonly #circumstances: Circumstances;
+  /** The services whose stop would have to follow that of an instance with a broken agent. */
+  readonly #unstoppable: ReadonlySet<Service>;
+  readonly #ending: ReadonlyMap<Service, true>;
+
+  /** @param working the managed services that need no recovery themselves */
+  constructor(circumstances: Circumstances, working: readonly Service[]) {
+    const { dependencies } = circumstances;
+    this.#circumstances = circumstances;
+    this.#unstoppable = dependencies.closureOf(
+      dependencies.services.filter((each) => each.instance.hasBrokenAgent && isActive(each)),
+      ({ dependency }) => dependency.kind === 'order',
+    );
+    const ticketless = fixpoint<true>(
+      dependencies.services,
+      (service, found) =>
+        lacksTicket(service.instance) ||
+        dependencies.needsOf(service).some(({ provider }) => found.has(provider)) ||
+        undefined,
+    );
+    this.#ending = fixpoint<true>(
+      working,
+      (service, ending) =>
+        ticketless.has(service) ||
+        this.#isToldToEnd(service) ||
+        (!this.#unstoppable.has(service) && this.#losesProvider(service, ending)) ||
+        undefined,
+    );
+  }
+
+  has(service: Service): boolean {
+    return this.#ending.has(service);
+  }
+
+  /** Returns whether a service would have to stop for a provider, but cannot. The stops end at such a service. */
+  isRefusedBy(service: Service): boolean {
+    return this.#unstoppable.has(service) && !this.has(service) && this.#losesProvider(service, this.#ending);
+  }
+
+  /** Returns whether a service has failed, and its recovery would have to begin with a stop that cannot run. */
+  blocksRecoveryOf(service: Service): boolean {
+    const { managed } = service.instance;
+    return (
+      managed && this.#unstoppable.has(service) && isActive(service) && workingNode(service) === undefined
+    );
+  }
+
+  #isToldToEnd(service: Service): boolean {
+    const { state, anchored } = this.#circumstances;
+    if (state.options.stopAllResources || (isDisabled(service) && !anchored.has(service))) return true;
+    if (!state.quorate && !['ignore', 'freeze'].includes(state.options.noQuorumPolicy)) return true;
+    // A node cannot finish its shutdown while an obstacle is on it.
+    const node = workingNode(service);
+    return node?.shutdown === true && !node.running.some(({ obstacle }) => obstacle !== undefined);
+  }
+
+  #losesProvider(service: Service, ending: ReadonlyMap<Service, true>): boolean {
+    const { dependencies } = this.#circumstances;
+    const isLost = (need: Need) => this.#ends(need.provider, ending) && !this.#returns(need, service, ending);
+    return (
+      dependencies.needsOf(service).some(isLost) ||
+      dependencies.of(service).some((each) => this.#losesClone(service, each, ending))
+    );
+  }
+
+  /** A service that relies on no particular instance of a clone still needs one. */
+  #losesClone(service: Service, dependency: Dependency, ending: ReadonlyMap<Service, true>): boolean {
+    const { dependencies, unstartable } = this.#circumstances;
+    const { provider, kind, needsPromoted } = dependency;
+    if (!provider.isCollective || (kind !== 'order' && kind !== 'colocation')) return false;
+    const active = dependencies.servicesOf(provider, needsPromoted).filter(isActive);
+    if (active.length === 0) return !unstartable.get(service)?.lacksProvider;
+    return active.every((each) => this.#ends(each, ending));
+  }
+
+  /** The start of an inactive provider restarts its dependents too. */
+  #ends(provider: Service, ending: ReadonlyMap<Service, true>): boolean {
+    if (!provider.instance.managed) return false;
+    if (workingNode(provider) !== undefined) return ending.has(provider);
+    return isActive(provider) || !this.#circumstances.unstartable.has(provider);
+  }
+
+  /** Returns whether a failed provider can be restarted beside a dependent that is only colocated with it. */
+  #returns({ provider, dependency }: Need, dependent: Service, ending: ReadonlyMap<Service, true>): boolean {
+    const { dependencies, unstartable } = this.#circumstances;
+    const node = workingNode(dependent);
+    if (dependency.kind !== 'colocation' || node === undefined || ending.has(provider)) return false;
+    return [...dependencies.closureOf([provider])].every(
+      (each) =>
+        !this.#ends(each, ending) || (!isDisabled(each) && !unstartable.has(each) && mayRunOn(each, node)),
+    );
+  }
+}
