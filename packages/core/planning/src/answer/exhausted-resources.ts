@@ -122,16 +122,19 @@ function eligibleAmong(bans: readonly NodeBans[], groupFollows: boolean): NodeBa
 
 /**
  * Returns whether only its own failure keeps an anonymous instance off a node. The ban covers the whole clone, so the
- * node also counts as full, and the other members of a cloned group are banned too.
+ * node also counts as full. An instance without a node is paired with an arbitrary partner, so colocations say nothing
+ * here. The simulation of the retry shows whether they allow the start.
  */
 function isBarredInstance(
-  { failedOperations, nodesByName }: PolicyResult['state'],
+  { failedOperations, nodesByName, colocations }: PolicyResult['state'],
   instance: ResourceInstance,
   { node, sources }: NodeBans,
 ): boolean {
-  const own = sources.filter((source) => source !== '#instances' && source !== '#group-members');
-  if (own.length === 0 || own.some((source) => !FAILURE_SOURCES.has(source) || source === STOP_FAILED))
-    return false;
+  if (!sources.some((source) => FAILURE_SOURCES.has(source))) return false;
+  const own = sources.filter(
+    (source) => source !== '#instances' && !colocations.some(({ id }) => id === source),
+  );
+  if (own.some((source) => !FAILURE_SOURCES.has(source) || source === STOP_FAILED)) return false;
   const { id } = instance.configured;
   const counted = [...(nodesByName.get(node)?.attributes.keys() ?? [])];
   return (

@@ -169,3 +169,18 @@ clone disks disk meta interleave=true\norder disk-first Mandatory: disks dbs\nco
   expect(cluster.status().failures.map(({ resource }) => resource)).toEqual(['disk']);
   expect([cluster.primaries('db'), cluster.where('address')]).toEqual([['n1'], ['n1']]);
 });
+
+test.each(['n1', 'n2', 'n3'])(
+  'an instance that is colocated with an interleaved clone is retried on %s',
+  (node) => {
+    const cluster = new StackCluster(`${monitored('disk')}\nclone disks disk meta interleave=true
+${monitored('web')}\nclone webs web meta interleave=true\ncolocation with inf: webs disks`);
+    for (const each of ['n1', 'n2', 'n3']) {
+      cluster.faults.set(`${each} start web`, 1);
+      cluster.crash(each, 'web');
+    }
+    cluster.run(5000);
+    cluster.faults.delete(`${node} start web`);
+    expect(cluster.run(60_000, () => cluster.where('web').includes(node))).toBe(true);
+  },
+);
