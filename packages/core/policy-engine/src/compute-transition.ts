@@ -7,6 +7,8 @@ import { createNotifications } from './actions/notifications.ts';
 import { scheduleActions } from './actions/schedule-actions.ts';
 import { scheduleStrayStops } from './actions/stray-stops.ts';
 import { assignResources } from './assign/assign.ts';
+import { noteOrderedProviders } from './assign/provider-room.ts';
+import { protectsProviders } from './assign/utilization.ts';
 import { summarise } from './explain/decisions.ts';
 import { explain } from './explain/explain.ts';
 import { instanceStates } from './explain/instance-state.ts';
@@ -104,6 +106,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   handleConfigurationChanges(state);
   // Pacemaker stops a healthy resource for a move even if the start must wait for fencing; Holdfast defers the stop.
   const healthy = state.pacemakerCompatible ? undefined : healthyInstances(state);
+  if (protectsProviders(state)) noteOrderedProviders(state, dependencies ?? new Dependencies(state));
   assignResources(state);
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);

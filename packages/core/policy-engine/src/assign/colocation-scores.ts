@@ -8,6 +8,7 @@ import { Role } from '../state/role.ts';
 import { anyAvailable, isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
 import { colocationKeyFor } from './colocation-nodes.ts';
+import { hasRoomFor, protectsProviders } from './utilization.ts';
 
 /*
  * Adds the node preferences of dependents to the scores of their colocation primary.
@@ -60,9 +61,25 @@ export function addDependentScores(
     factor: colocation.score / INFINITY_SCORE,
     options,
   });
-  if (merged !== undefined && merged !== target.allowed) {
-    target.allowed.adopt(merged, colocation.id);
-  }
+  if (merged === undefined || merged === target.allowed) return;
+  // A node without room is no more usable than one that is down.
+  if (
+    protectsProviders(state) &&
+    !hasRoomIn(state, merged, target) &&
+    hasRoomIn(state, target.allowed, target)
+  )
+    return;
+  target.allowed.adopt(merged, colocation.id);
+}
+
+function hasRoomIn(state: ClusterState, table: NodeTable, resource: ResourceInstance): boolean {
+  return state.nodes.some(
+    (node) =>
+      table.has(node.index) &&
+      table.score(node.index) >= 0 &&
+      isAvailable(node) &&
+      hasRoomFor(state, node, [resource]),
+  );
 }
 
 interface Merge {

@@ -73,6 +73,20 @@ export function lacksCapacity(state: ClusterState, resource: ResourceInstance, n
   return !fits(node, totalOf(parts.filter(({ assignedTo }) => assignedTo && assignedTo !== node)));
 }
 
+/** Returns whether the input asks that no resource lose its last node with room to its own dependents. */
+export function protectsProviders({ input, options, pacemakerCompatible }: ClusterState): boolean {
+  return input.protectsProviders === true && options.placementStrategy !== 'default' && !pacemakerCompatible;
+}
+
+/** Returns whether what is not yet assigned of some resources fits on a node together. */
+export function hasRoomFor(
+  state: ClusterState,
+  node: NodeInstance,
+  resources: readonly ResourceInstance[],
+): boolean {
+  return fits(node, sumUtilization(state, new Set(resources)));
+}
+
 function fits(node: NodeInstance, needs: ReadonlyMap<string, number>): boolean {
   for (const [name, need] of needs) {
     if (need > (node.capacityLeft.get(name) ?? 0)) return false;

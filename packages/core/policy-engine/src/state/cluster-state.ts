@@ -104,6 +104,8 @@ export class ClusterState {
   }[] = [];
   /** The instances that are to be stopped without regard to the resource's other instance. They count as inactive. */
   readonly strays: { readonly resource: ResourceInstance; readonly node: NodeInstance }[] = [];
+  /** What each instance that needs capacity starts after. It is filled only if providers are protected. */
+  readonly orderedProviders = new Map<ResourceInstance, readonly ResourceInstance[]>();
   /** The fencings for failed stops that the input does not list yet. */
   readonly newStopFencings: Required<StopFencing>[] = [];
   /** Recorded operations whose comparison with the configuration is deferred until after assignment. */

@@ -1,0 +1,70 @@
+import type { ClusterInformation } from '@holdfast/model';
+import { describe, expect, test } from 'vitest';
+import { computeTransition } from '../../src/index.ts';
+import { group } from '../collective-resources.ts';
+import { location, order } from '../constraints.ts';
+import { allStopped, attributes, cluster, primitive, up } from '../small-cluster.ts';
+
+const options = { 'placement-strategy': 'utilization' };
+const sized = (id: string, priority = '0') =>
+  primitive(id, { priority }, { utilization: attributes({ cpu: '1' }) });
+
+function assignments(input: ClusterInformation, ...ids: readonly string[]): (string | undefined)[] {
+  const { allResources } = computeTransition(input).state;
+  return ids.map((id) => allResources.find((each) => each.id === id)?.assignedTo?.name);
+}
+
+describe('a group whose last member is banned from its node', () => {
+  const withRoomOnN2 = (cpu: string) =>
+    cluster({
+      options,
+      nodes: [
+        { name: 'n1', utilization: { cpu: '1' }, histories: { ...up('disk'), ...allStopped('app', 'mail') } },
+        { name: 'n2', utilization: { cpu }, histories: { ...up('mail'), ...allStopped('disk', 'app') } },
+      ],
+      resources: [sized('mail', '10'), { ...group('shop'), members: [sized('disk'), primitive('app')] }],
+      constraints: [location('mail', 'n2', '100'), location('app', 'n1', '-INFINITY')],
+    });
+
+  test('keeps its first member running if the other node is full', () => {
+    const input = { ...withRoomOnN2('1'), protectsProviders: true } as const;
+    expect(assignments(input, 'disk', 'app')).toEqual(['n1', undefined]);
+  });
+
+  test('moves if the other node has room', () => {
+    const input = { ...withRoomOnN2('2'), protectsProviders: true } as const;
+    expect(assignments(input, 'disk', 'app')).toEqual(['n2', 'n2']);
+  });
+
+  test('stops, as in Pacemaker, if the input is a plain CIB', () => {
+    expect(assignments(withRoomOnN2('1'), 'disk', 'app')).toEqual([undefined, undefined]);
+  });
+});
+
+describe('a resource with a higher priority than the one that it starts after', () => {
+  const withNodes = (...names: readonly string[]) =>
+    cluster({
+      options,
+      nodes: names.map((name) => ({ name, utilization: { cpu: '1' }, histories: allStopped('db', 'app') })),
+      resources: [sized('db'), sized('app', '10')],
+      constraints: [order('db', 'app'), location('app', 'n1', '100')],
+    });
+
+  test('leaves the last node to it', () => {
+    expect(assignments({ ...withNodes('n1'), protectsProviders: true }, 'db', 'app')).toEqual([
+      'n1',
+      undefined,
+    ]);
+  });
+
+  test('has the first choice while there are two', () => {
+    expect(assignments({ ...withNodes('n1', 'n2'), protectsProviders: true }, 'db', 'app')).toEqual([
+      'n2',
+      'n1',
+    ]);
+  });
+
+  test('takes the last node, as in Pacemaker, if the input is a plain CIB', () => {
+    expect(assignments(withNodes('n1'), 'db', 'app')).toEqual([undefined, 'n1']);
+  });
+});
