@@ -175,12 +175,17 @@ export class Possibilities {
 
   /** Of a clone, a dependent needs only the instance on its own node, unless it is a clone without `interleave`. */
   #mustStopBefore(dependent: Instance, provider: Instance): boolean {
+    const { held, stuck } = this.#facts;
     const { after, copy, needsWholeClones } = this.#service(dependent.id);
     return [...after].some((id) => {
-      const isLocal = this.#service(id).isClone && (!needsWholeClones || copy.has(id));
+      const { isClone } = this.#service(id);
+      const isLocal = isClone && (!needsWholeClones || copy.has(id));
       if (id === provider.id) return !isLocal || dependent.node === provider.node;
-      const nodes = isLocal ? [dependent.node] : this.#facts.dataNodes;
-      return nodes.some((node) => this.#mustStopBefore({ id, node }, provider));
+      const [node = dependent.node] = isClone
+        ? []
+        : [this.#running, held, stuck].flatMap((each) => each.nodesOf(id));
+      const nodes = isClone && !isLocal ? this.#facts.dataNodes : [node];
+      return nodes.some((each) => this.#mustStopBefore({ id, node: each }, provider));
     });
   }
 
