@@ -4,6 +4,7 @@ import {
   delayedStarts,
   FAILURE_SOURCES,
   failCount,
+  nodeProblem,
   type PolicyResult,
   type ResourceInstance,
   SAME_OUTAGE_SECONDS,
@@ -23,7 +24,7 @@ export interface Exhaustion {
 /**
  * Returns the resources that should run but have failed on every eligible node, or wait in a crash loop on the last
  * one. Nodes that are down or banned for another reason are not eligible: a group member, for example, may run only
- * with the rest of its group.
+ * with the rest of its group. A running resource is included if its old failures keep a dependent down.
  */
 export function exhaustedResources({ state, explanation }: PolicyResult): Record<string, Exhaustion> {
   const delayed = new Set(delayedStarts(state).map(({ instance }) => instance));
@@ -78,7 +79,69 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
     if (eligible.length + earlier.length > 0)
       found[resource] = { nodes: eligible.map(({ node }) => node), earlier };
   }
+  const retried = explanation.flatMap(({ resource, nodes }) => {
+    const instance = instances.get(resource);
+    const earlier = instance?.managed ? failedBeforeRetry(state, instance, nodes) : [];
+    return instance && earlier.length > 0 ? { instance, earlier } : [];
+  });
+  for (const { instance, earlier } of retried) {
+    const waiting = down.filter(({ resource }) =>
+      colocationTargets(instances.get(resource)).has(instance.top()),
+    );
+    const wanted = earlier.filter((node) =>
+      waiting.some(({ nodes }) => lacksOnlyPartner(state, nodes, node)),
+    );
+    if (wanted.length > 0) found[instance.id] = { nodes: [], earlier: wanted };
+  }
   return found;
+}
+
+type ExplainedNodes = PolicyResult['explanation'][number]['nodes'];
+
+function lacksOnlyPartner(
+  { colocations }: PolicyResult['state'],
+  nodes: ExplainedNodes,
+  name: string,
+): boolean {
+  const contributions = nodes.find(({ node }) => node === name)?.contributions ?? [];
+  return contributions.every(
+    ({ score, source }) => score > -INFINITY_SCORE || colocations.some(({ id }) => id === source),
+  );
+}
+
+/** Returns the primitives and groups with which an instance must run, including its own group. */
+function colocationTargets(instance: ResourceInstance | undefined): ReadonlySet<ResourceInstance> {
+  const tops = new Set(instance && !instance.top().isCollective ? [instance.top()] : []);
+  for (const top of tops)
+    for (const { primary, score } of [top, ...top.children].flatMap(({ colocations }) => colocations))
+      if (score >= INFINITY_SCORE && !primary.top().isCollective) tops.add(primary.top());
+  return tops;
+}
+
+/**
+ * Returns the nodes on which a resource last failed before a retry that has succeeded elsewhere. The cause was probably
+ * common to all nodes, and has passed. A new failure there is later than the retry, so each node is tried once.
+ */
+function failedBeforeRetry(
+  state: PolicyResult['state'],
+  instance: ResourceInstance,
+  nodes: ExplainedNodes,
+): string[] {
+  const streak = parseStreak(instance.runningOn[0]?.attributes.get(streakAttribute(instance.id)));
+  if (instance.failed || streak === undefined || streak.retries === 0 || streak.failures > 0) return [];
+  return nodes.flatMap(({ node: name, contributions }) => {
+    const node = state.nodesByName.get(name);
+    const sources = contributions.filter(({ score }) => score <= -INFINITY_SCORE).map(({ source }) => source);
+    if (
+      !node ||
+      nodeProblem(node) ||
+      !sources.includes('migration threshold') ||
+      sources.includes(STOP_FAILED)
+    )
+      return [];
+    const { lastFailure } = failCount(state, instance, node, { effective: true });
+    return lastFailure < Math.floor(streak.lastMs / 1000) ? name : [];
+  });
 }
 
 /** The sources of the scores that bar a resource from one node. */

@@ -184,3 +184,35 @@ ${monitored('web')}\nclone webs web meta interleave=true\ncolocation with inf: w
     expect(cluster.run(60_000, () => cluster.where('web').includes(node))).toBe(true);
   },
 );
+
+describe('a service that has failed everywhere, and has started again where its dependent cannot run', () => {
+  function afterOutage(repaired: readonly string[]): StackCluster {
+    const cluster = new StackCluster(
+      `${monitored('disk')}\n${monitored('app')}\ncolocation with inf: app disk
+order later Mandatory: disk app\nlocation only app -inf: n1`,
+      ['n1', 'n2'],
+    );
+    for (const node of ['n1', 'n2']) cluster.faults.set(`${node} start disk`, 1);
+    cluster.crash('n2', 'disk');
+    cluster.run(5000);
+    cluster.faults.delete('n1 start disk');
+    cluster.load('node n2 attributes standby=on', 15_000);
+    expect([cluster.where('disk'), cluster.where('app')]).toEqual([['n1'], []]);
+    for (const node of repaired) cluster.faults.delete(`${node} start disk`);
+    cluster.takeOperations();
+    cluster.load('node n2 attributes standby=off', 60_000);
+    return cluster;
+  }
+
+  test('moves to the node of the dependent', () => {
+    expect(afterOutage(['n2']).where('app')).toEqual(['n2']);
+  });
+
+  test('tries that node only once', () => {
+    const cluster = afterOutage([]);
+    expect(cluster.takeOperations().filter((line) => line.endsWith('start disk'))).toEqual([
+      'n2 start disk',
+      'n1 start disk',
+    ]);
+  });
+});
