@@ -154,6 +154,21 @@ it.each([
   },
 );
 
+it('a primary moves without a fault only to a dependent of its clone that names no role', () => {
+  const story = {
+    configuration: [
+      primitive('db'),
+      'clone dbs db meta promotable=true',
+      primitive('app'),
+      'colocation with inf: app dbs',
+    ],
+    before: 'db@n1 db@n2 db@n3 db#promoted@n1 app@n2',
+    stopped: 'db#promoted@n1',
+  };
+  expect(symptomsOf({ ...story, started: 'db#promoted@n2' })).toEqual([]);
+  expect(symptomsOf({ ...story, started: 'db#promoted@n3' })).toEqual(['stopped']);
+});
+
 it('a broken agent does not excuse an expired ticket', () => {
   const story = {
     configuration: 'ticket',

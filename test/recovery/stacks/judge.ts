@@ -135,11 +135,13 @@ export class StepJudge {
     return objection === undefined ? [] : [complaint('misplaced', `${id} runs on ${node} ${objection}`)];
   }
 
-  /** With high stickiness, only a failure, an order to leave or a new instance makes the cluster move anything. */
+  /** With high stickiness, only a failure, an order to leave, a new instance or a dependent makes anything move. */
   #hadCauseToMove(id: string, running: Instances): boolean {
     const { standby, hasTicket } = this.#facts;
     const before = this.#before.nodesOf(id);
     if (this.#failed.has(id) || before.some((node) => standby.has(node))) return true;
+    const now = new Possibilities(this.#stack, this.#facts, running);
+    if (before.some((node) => now.isDrawnFrom({ id, node }))) return true;
     return (
       running.nodesOf(id).length > before.length ||
       (!hasTicket && !!this.#stack.services.get(id)?.needsTicket)

@@ -1,5 +1,5 @@
 import { type Circumstances, type Instance, Instances } from './circumstances.ts';
-import type { Service, Stack } from './services.ts';
+import { roleOf, type Service, type Stack } from './services.ts';
 
 /**
  * Decides what can run, from the configuration, the faults and what really runs on the healthy nodes.
@@ -98,6 +98,29 @@ export class Possibilities {
   /** Returns whether a service, or something that it needs, has lost its ticket. */
   lacksTicket(id: string): boolean {
     return !this.#facts.hasTicket && this.chainOf(id).some((each) => this.#service(each).needsTicket);
+  }
+
+  /**
+   * Returns whether the configuration draws a service away from a node. A dependent of a database that names no role
+   * draws the primary. A dependent that is down draws its providers from a node that it is banned from.
+   */
+  isDrawnFrom({ id, node }: Instance): boolean {
+    const dependentsOf = (provider: string) =>
+      [...this.#stack.services.values()].filter(
+        (each) =>
+          !each.isClone &&
+          each.isCritical &&
+          this.#reach(each.id, ({ colocated }) => colocated).includes(provider),
+      );
+    const database = [...this.#service(id).colocated].find((each) => roleOf(each) === id);
+    const [target = node] = this.#running.nodesOf(id);
+    const isBeside = (each: Service) =>
+      each.id !== id &&
+      each.colocated.has(database ?? '') &&
+      this.#running.has({ id: each.id, node: target });
+    if (target === node) return false;
+    if (database !== undefined && dependentsOf(database).some(isBeside)) return true;
+    return dependentsOf(id).some((each) => this.isMissing(each.id) && each.bannedFrom.has(node));
   }
 
   /** Returns a service and everything that it needs, directly or not. */
