@@ -165,3 +165,14 @@ test('a service that could not reach its clone-min again beside a lost node is n
   cluster.load('location app-home app 100: n2', 5000);
   expect(cluster.takeInterruptions()).toEqual([]);
 });
+
+test('a member of an unordered group is restarted beside one that could not start again', () => {
+  const members = ['db', 'address', 'app'].map((id) => monitored(id)).join('\n');
+  const cluster = new StackCluster(`${members}\ngroup shop address app meta ordered=false
+location home shop 100: n1\nlocation db-home db 100: n3\norder later Mandatory: db app`);
+  cluster.loseUnfenced('n3');
+  cluster.load('location home shop 100: n2', 3000);
+  cluster.crash('n1', 'address');
+  cluster.run(5000);
+  expect([cluster.where('address'), cluster.where('app')]).toEqual([['n1'], ['n1']]);
+});

@@ -45,6 +45,9 @@ export class Dependencies {
   readonly #byInstance: ReadonlyMap<ResourceInstance, readonly Service[]>;
   readonly #byDependent: ReadonlyMap<ResourceInstance, readonly Dependency[]>;
   readonly #choices: ReadonlyMap<ResourceInstance, readonly Choice[]>;
+  readonly #instances = new Map<ResourceInstance, readonly Service[]>();
+  readonly #roles = new Map<ResourceInstance, readonly Service[]>();
+  readonly #ofService = new Map<Service, readonly Dependency[]>();
   readonly #needs = new Map<Service, readonly Need[]>();
 
   constructor({ allResources, orderings, colocations }: ClusterState) {
@@ -74,16 +77,28 @@ export class Dependencies {
   }
 
   /** Returns the instances of a resource or, if they are promotable and `isRole` is set, their promoted roles. */
-  servicesOf(resource: ResourceInstance, isRole = false): Service[] {
-    return resource.primitives().flatMap((each) => this.#byInstance.get(each)?.at(isRole ? -1 : 0) ?? []);
+  servicesOf(resource: ResourceInstance, isRole = false): readonly Service[] {
+    return remembered(isRole ? this.#roles : this.#instances, resource, () =>
+      resource.primitives().flatMap((each) => this.#byInstance.get(each)?.at(isRole ? -1 : 0) ?? []),
+    );
   }
 
   /** Returns the dependencies of a service, including those of its group, clone or bundle. */
-  of({ instance, isRole }: Service): readonly Dependency[] {
-    const own = inherited(this.#byDependent, instance).filter(({ isOfPromoted }) => isOfPromoted === isRole);
-    if (!isRole) return own;
-    const onInstance = { dependent: instance, provider: instance, isOfPromoted: true, needsPromoted: false };
-    return [...own, { ...onInstance, kind: 'order' }, { ...onInstance, kind: 'colocation' }];
+  of(service: Service): readonly Dependency[] {
+    return remembered(this.#ofService, service, () => {
+      const { instance, isRole } = service;
+      const own = inherited(this.#byDependent, instance).filter(
+        ({ isOfPromoted }) => isOfPromoted === isRole,
+      );
+      if (!isRole) return own;
+      const onInstance = {
+        dependent: instance,
+        provider: instance,
+        isOfPromoted: true,
+        needsPromoted: false,
+      };
+      return [...own, { ...onInstance, kind: 'order' }, { ...onInstance, kind: 'colocation' }];
+    });
   }
 
   choicesOf({ instance, isRole }: Service): readonly Choice[] {
@@ -91,19 +106,20 @@ export class Dependencies {
   }
 
   needsOf(service: Service): readonly Need[] {
-    const found =
-      this.#needs.get(service) ??
+    return remembered(this.#needs, service, () =>
       this.of(service)
         .filter(({ kind }) => kind === 'order' || kind === 'colocation')
         .flatMap((dependency) =>
-          this.serving(dependency, service).map((provider) => ({ provider, dependency })),
-        );
-    this.#needs.set(service, found);
-    return found;
+          this.#serving(dependency, service).map((provider) => ({ provider, dependency })),
+        ),
+    );
   }
 
   /** Returns the services of a provider on which a dependent relies. Of a clone, that is usually the one beside it. */
-  serving({ dependent, provider, kind, needsPromoted }: Dependency, { instance }: Service): Service[] {
+  #serving(
+    { dependent, provider, kind, needsPromoted }: Dependency,
+    { instance }: Service,
+  ): readonly Service[] {
     const all = this.servicesOf(provider, needsPromoted);
     if (!provider.isCollective) return all;
     const needsAll = kind === 'order' && (needsPromoted || (dependent.isCollective && !dependent.interleave));
@@ -119,6 +135,12 @@ export class Dependencies {
       for (const need of this.needsOf(each)) if (counts(need)) found.add(need.provider);
     return found;
   }
+}
+
+function remembered<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Value): Value {
+  const value = cache.get(key) ?? compute();
+  cache.set(key, value);
+  return value;
 }
 
 function inherited<T>(

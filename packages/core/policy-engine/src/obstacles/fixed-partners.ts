@@ -20,7 +20,7 @@ const RECHECK_SECONDS = 10;
 
 export function followFixedPartners(state: ClusterState): void {
   for (const colocation of state.colocations) {
-    if (colocation.internal || Math.abs(colocation.score) < INFINITY_SCORE) continue;
+    if (Math.abs(colocation.score) < INFINITY_SCORE) continue;
     followDependent(state, colocation);
     if (colocation.score > 0) avoidUnknownPrimaries(state, colocation);
   }

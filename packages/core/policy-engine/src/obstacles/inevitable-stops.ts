@@ -27,7 +27,9 @@ export class InevitableStops {
     const { dependencies } = circumstances;
     this.#circumstances = circumstances;
     this.#unstoppable = dependencies.closureOf(
-      dependencies.services.filter((each) => each.instance.hasBrokenAgent && isActive(each)),
+      dependencies.services.filter(
+        (each) => each.instance.hasBrokenAgent && each.instance.obstacle && isActive(each),
+      ),
       ({ dependency }) => dependency.kind === 'order',
     );
     const ticketless = fixpoint<true>(

@@ -49,9 +49,10 @@ export function fixpoint<T>(
   find: (service: Service, found: ReadonlyMap<Service, T>) => T | undefined,
 ): Map<Service, T> {
   const found = new Map<Service, T>();
-  for (let size = -1; size < found.size; ) {
+  // The passes alternate in direction, so that a long chain takes few of them whichever way it is written.
+  for (let size = -1, order = services; size < found.size; order = order.toReversed()) {
     size = found.size;
-    for (const service of services) {
+    for (const service of order) {
       const value = found.has(service) ? undefined : find(service, found);
       if (value !== undefined) found.set(service, value);
     }

@@ -62,16 +62,21 @@ class HindranceSearch {
   /** Returns what keeps a provider down. A clone is down only if all of its instances are. */
   #missingProvider(dependency: Dependency, found: Found): Hindrance | undefined {
     if (dependency.kind === 'after-end') return undefined;
-    const hindrances = this.#optionsOf(dependency)
-      .filter((members) => !members.some(({ instance }) => instance.isLost || instance.removed))
-      .map((members) => members.flatMap((each) => keptDownBy(each, found) ?? [])[0]);
-    return hindrances.includes(undefined) ? undefined : hindrances[0];
+    let first: Hindrance | undefined;
+    for (const members of this.#optionsOf(dependency)) {
+      if (members.some(({ instance }) => instance.isLost || instance.removed)) continue;
+      const hindrance = members.map((each) => keptDownBy(each, found)).find((each) => each !== undefined);
+      if (hindrance === undefined) return undefined;
+      first ??= hindrance;
+    }
+    return first;
   }
 
   /** Nothing is known of an instance on a lost node, so it permits no start (S7). */
   #lostProvider(dependency: Dependency, found: Found): ResourceInstance | undefined {
     const { provider, kind, needsPromoted, isByAttribute } = dependency;
     if (isByAttribute) return undefined;
+    if (!this.#dependencies.servicesOf(provider, needsPromoted).some(isLost)) return undefined;
     const options = this.#optionsOf(dependency);
     const lost = options.flatMap((members) => members.find(isLost) ?? []);
     const takesAllRoles = needsPromoted && lost.length >= (provider.clone?.promotedMax ?? Infinity);
@@ -79,7 +84,11 @@ class HindranceSearch {
   }
 
   /** Returns a lost instance if the other options cannot make up the minimum. */
-  #lostAmong(options: readonly Service[][], minimum: number, found: Found): ResourceInstance | undefined {
+  #lostAmong(
+    options: readonly (readonly Service[])[],
+    minimum: number,
+    found: Found,
+  ): ResourceInstance | undefined {
     const lost = options.flat().find(isLost);
     if (lost === undefined) return undefined;
     const mayServe = (service: Service) =>
@@ -88,11 +97,13 @@ class HindranceSearch {
       (service.instance.managed
         ? !isDisabled(service) && this.#state.nodes.some((node) => mayRunOn(service, node))
         : isActive(service));
-    return options.filter((members) => members.every(mayServe)).length < minimum ? lost.instance : undefined;
+    let serving = 0;
+    for (const members of options) if (members.every(mayServe) && ++serving >= minimum) return undefined;
+    return lost.instance;
   }
 
   /** Returns the sets of services of which each would satisfy a dependency. */
-  #optionsOf({ provider, needsPromoted }: Dependency): Service[][] {
+  #optionsOf({ provider, needsPromoted }: Dependency): (readonly Service[])[] {
     return (provider.isCollective ? provider.children : [provider]).map((each) =>
       this.#dependencies.servicesOf(each, needsPromoted),
     );
