@@ -176,3 +176,15 @@ location home shop 100: n1\nlocation db-home db 100: n3\norder later Mandatory: 
   cluster.run(5000);
   expect([cluster.where('address'), cluster.where('app')]).toEqual([['n1'], ['n1']]);
 });
+
+test('a service that could not start again still stops when the role that it is colocated with ends', () => {
+  const cluster =
+    new StackCluster(`${on('disk', 'n3')}\n${monitored('db', 'op monitor interval=900ms role=Promoted on-fail=demote')}
+clone dbs db meta promotable=true\nlocation primary dbs rule role=Promoted 10: #uname eq n1
+order later Mandatory: disk dbs\n${monitored('address')}\ncolocation with inf: address dbs:Promoted`);
+  cluster.loseUnfenced('n3');
+  cluster.faults.set('n1 demote db', 7);
+  cluster.crash('n1', 'db');
+  cluster.run(8000);
+  expect([cluster.primaries('db'), cluster.where('address')]).toEqual([[], []]);
+});

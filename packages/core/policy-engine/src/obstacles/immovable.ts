@@ -2,7 +2,15 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { Dependencies, Need } from './dependencies.ts';
 import { InevitableStops } from './inevitable-stops.ts';
-import { fixpoint, isActive, isDisabled, mayRunOn, type Service, workingNode } from './services.ts';
+import {
+  fixpoint,
+  isActive,
+  isDisabled,
+  isUnaccounted,
+  mayRunOn,
+  type Service,
+  workingNode,
+} from './services.ts';
 import { describeHindrance, type Hindrance } from './unstartable.ts';
 
 /*
@@ -70,11 +78,11 @@ export function findImmovable(
 function anchoredByObstacles(dependencies: Dependencies): Map<Service, string> {
   const anchored = new Map<Service, string>();
   for (const service of dependencies.services) {
-    const { obstacle, isUnaccounted, startHold = '' } = service.instance;
+    const { obstacle, startHold = '' } = service.instance;
     if (obstacle !== undefined && isActive(service))
       anchorProviders(dependencies, anchored, dependencies.needsOf(service), service, obstacle);
     // Such an instance is not beside a provider on a healthy node, so only its orders count.
-    else if (isUnaccounted && !service.isRole) {
+    else if (isUnaccounted(service) && !service.isRole) {
       const ordered = dependencies.needsOf(service).filter(({ dependency }) => dependency.kind === 'order');
       anchorProviders(dependencies, anchored, ordered, service, startHold);
     }

@@ -1,7 +1,15 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Dependencies, Dependency, Need } from './dependencies.ts';
 import { lacksTicket } from './lost-tickets.ts';
-import { fixpoint, isActive, isDisabled, mayRunOn, type Service, workingNode } from './services.ts';
+import {
+  fixpoint,
+  isActive,
+  isDisabled,
+  isUnaccounted,
+  mayRunOn,
+  type Service,
+  workingNode,
+} from './services.ts';
 import type { Hindrance } from './unstartable.ts';
 
 export interface Circumstances {
@@ -80,25 +88,23 @@ export class InevitableStops {
     const isLost = (need: Need) => this.#ends(need.provider, ending) && !this.#returns(need, service, ending);
     return (
       dependencies.needsOf(service).some(isLost) ||
-      dependencies.of(service).some((each) => this.#losesClone(service, each, ending))
+      dependencies.of(service).some((each) => this.#losesClone(each, ending))
     );
   }
 
   /** A service that relies on no particular instance of a clone still needs one. */
-  #losesClone(service: Service, dependency: Dependency, ending: ReadonlyMap<Service, true>): boolean {
-    const { dependencies, unstartable } = this.#circumstances;
-    const { provider, kind, needsPromoted } = dependency;
+  #losesClone({ provider, kind, needsPromoted }: Dependency, ending: ReadonlyMap<Service, true>): boolean {
     if (!provider.isCollective || (kind !== 'order' && kind !== 'colocation')) return false;
-    const active = dependencies.servicesOf(provider, needsPromoted).filter(isActive);
-    if (active.length === 0) return !unstartable.get(service)?.lacksProvider;
-    return active.every((each) => this.#ends(each, ending));
+    const all = this.#circumstances.dependencies.servicesOf(provider, needsPromoted);
+    const active = all.filter(isActive);
+    return active.length === 0 ? !all.some(isUnaccounted) : active.every((each) => this.#ends(each, ending));
   }
 
-  /** The start of an inactive provider restarts its dependents too. */
+  /** A provider that is down counts too. One that may be active on an absent node demands no stop. */
   #ends(provider: Service, ending: ReadonlyMap<Service, true>): boolean {
     if (!provider.instance.managed) return false;
     if (workingNode(provider) !== undefined) return ending.has(provider);
-    return isActive(provider) || !this.#circumstances.unstartable.has(provider);
+    return !isUnaccounted(provider);
   }
 
   /** Returns whether a failed provider can be restarted beside a dependent that is only colocated with it. */

@@ -14,6 +14,12 @@ export function isActive({ instance, isRole }: Service): boolean {
   return instance.runningOn.length > 0 && (!isRole || instance.role === Role.promoted);
 }
 
+/** Returns whether a service is not known to be active, but may be so on an absent node. */
+export function isUnaccounted(service: Service): boolean {
+  const { unaccounted } = service.instance;
+  return !isActive(service) && (unaccounted === 'instance' || (unaccounted === 'role' && service.isRole));
+}
+
 /** Returns the node on which a service is known to be active, unless it needs a recovery. */
 export function workingNode(service: Service): NodeInstance | undefined {
   const { runningOn, failed, stopByFailure } = service.instance;

@@ -125,8 +125,8 @@ export class ResourceInstance {
   isKept = false;
   /** For a failed instance, names a dependent that cannot be acted on. */
   neededBy: string | undefined = undefined;
-  /** Whether it is not known to be active, but a lost node may run it. */
-  isUnaccounted = false;
+  /** What an absent node may run without a record: the instance, or only its promoted role. */
+  unaccounted: 'instance' | 'role' | undefined = undefined;
   /** Why the instance may not start. */
   startHold: string | undefined = undefined;
   /** Why the instance may not be promoted. */

@@ -69,8 +69,8 @@ function hold(
   { reason: code, role }: Extract<Restriction, { kind: 'hold' }>,
 ): void {
   const reason = HOLDS[code](node.name);
-  if ((code === 'unprobed' || code === 'unrecorded') && role === undefined && instance.runningOn.length === 0)
-    instance.isUnaccounted = true;
+  if (code === 'unprobed' || code === 'unrecorded' || code === 'former-name')
+    instance.unaccounted = role === undefined ? 'instance' : (instance.unaccounted ?? 'role');
   instance.promoteHold ??= reason;
   if (role !== undefined || instance.startHold !== undefined) return;
   if (instance.runningOn.length > 0) instance.startHold = reason;
