@@ -29,6 +29,7 @@ import { fenceStuck, stuckWithoutTicket } from './obstacles/lost-tickets.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
 import { costlyBans } from './review/costly-bans.ts';
+import { recheckAfterPartialRecovery } from './review/partial-recoveries.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
 import { unpackAbsentNodes } from './unpack/absent-nodes.ts';
@@ -111,6 +112,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
   applyOrderings(state, dependencies);
+  if (dependencies) recheckAfterPartialRecovery(state);
   scheduleStrayStops(state);
   const decisions = summarise(state);
   createNotifications(state);

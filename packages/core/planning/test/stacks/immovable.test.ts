@@ -188,3 +188,27 @@ order later Mandatory: disk dbs\n${monitored('address')}\ncolocation with inf: a
   cluster.run(8000);
   expect([cluster.primaries('db'), cluster.where('address')]).toEqual([[], []]);
 });
+
+test('the last member of a group returns after the restart of a provider that a broken member has ignored', () => {
+  const members = ['fs', 'db', 'web'].map((id) => monitored(id)).join('\n');
+  const cluster = withBroken(
+    `${on('disk', 'n1')}\n${members}\ngroup shop fs db web\n${stacked('shop', 'disk')}`,
+    'n1 db',
+  );
+  cluster.crash('n1', 'disk');
+  cluster.run(15_000);
+  expect([cluster.where('disk'), cluster.where('web')]).toEqual([['n1'], ['n1']]);
+});
+
+test.each([
+  ['the promoted role', replicatedDatabase()],
+  [
+    'a clone, and banned from the other nodes',
+    `${cloned('db')}\n${monitored('address')}\ncolocation with inf: address dbs\nlocation only address rule -inf: #uname ne n1`,
+  ],
+])('a service starts beside a broken agent if it is colocated with %s', (_, text) => {
+  const cluster = withBroken(text, 'n1 db');
+  cluster.load(monitored('address', 'meta target-role=Stopped'), 3000);
+  cluster.load(monitored('address', 'meta target-role=Started'), 3000);
+  expect(cluster.where('address')).toEqual(['n1']);
+});

@@ -5,7 +5,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { addLocation, adjustScore } from '../steps/locations.ts';
-import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
+import { DESCRIBED_SOURCE, OBSTACLE_RECHECK_SECONDS } from '../steps/obstacles.ts';
 import { promotionScore } from '../steps/promotion-score.ts';
 import { mayRunOn, promotedLocationScores } from './services.ts';
 
@@ -14,9 +14,6 @@ import { mayRunOn, promotedLocationScores } from './services.ts';
  * primary must meet it instead. No instance is taken from a node on which it works, and a primary that cannot be beside
  * the dependent runs elsewhere: the colocation is broken either way.
  */
-
-/** How soon the engine checks again whether the promoted role is still worth reserving for a node. */
-const RECHECK_SECONDS = 10;
 
 export function followFixedPartners(state: ClusterState): void {
   for (const colocation of state.colocations) {
@@ -49,7 +46,8 @@ function followDependent(state: ClusterState, colocation: Colocation): void {
     (node) => places.has(placeOf(node)) === score < 0 && !worksOn(primary, node, primaryRole),
   );
   // An instance that comes back without a promotion score causes no new transition.
-  if (score > 0 && primaryRole === Role.promoted) state.recheckBy(state.nowSeconds + RECHECK_SECONDS);
+  if (score > 0 && primaryRole === Role.promoted)
+    state.recheckBy(state.nowSeconds + OBSTACLE_RECHECK_SECONDS);
   const relation = score > 0 ? 'must run with it' : 'must not run with it';
   ban(state, primary, primaryRole, nodes, `${dependent.id} ${relation}, and cannot be moved`);
 }
@@ -71,13 +69,18 @@ function mayServeOn(primary: ResourceInstance, node: NodeInstance, role: Role): 
 }
 
 /** An instance whose agent cannot run may have died unnoticed, so a dependent starts beside another one if it can. */
-function avoidUnknownPrimaries(state: ClusterState, { dependent, dependentRole, primary }: Colocation): void {
+function avoidUnknownPrimaries(state: ClusterState, colocation: Colocation): void {
+  const { dependent, dependentRole, primary, primaryRole } = colocation;
   if (!primary.isClone || dependent.top(true).isCollective) return;
   const unknown = primary
     .primitives()
     .flatMap(({ hasBrokenAgent, runningOn }) => (hasBrokenAgent ? runningOn : []));
   if (unknown.length === 0) return;
-  if (!state.nodes.some((node) => node.online && !unknown.includes(node) && worksOn(primary, node))) return;
+  const isAlternative = (node: NodeInstance) =>
+    !unknown.includes(node) &&
+    worksOn(primary, node, primaryRole) &&
+    dependent.primitives().every((instance) => mayRunOn({ instance, isRole: false }, node));
+  if (!state.nodes.some(isAlternative)) return;
   const nodes = unknown.filter(
     (node) => !dependent.primitives().some(({ runningOn }) => runningOn.includes(node)),
   );
