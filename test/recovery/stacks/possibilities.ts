@@ -141,6 +141,9 @@ export class Possibilities {
     const site = this.#siteOf(instance.id);
     const companions = [...this.#running].filter(({ id }) => site.includes(id));
     if (companions.some((each) => this.#isPinned(each))) return false;
+    // Capacity is assigned greedily, and a promoted role is placed before all of it is known to be taken.
+    const role = companions.find(({ id }) => id.endsWith(roleOf('')));
+    if (role && !this.#hasRoom({ id: instance.id, node: role.node })) return false;
     const arrivals = [...companions.map(({ id }) => ({ id, node: instance.node })), instance];
     const moved = this.#after(arrivals);
     return arrivals.every((each) => moved.#canStart(each));

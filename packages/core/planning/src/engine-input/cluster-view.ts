@@ -85,7 +85,7 @@ export function clusterView(options: ClusterViewOptions, read: ReadHistories): C
       'execution-date': String(Math.floor(wallMs / 1000)),
     },
     utcOffsetSeconds: options.utcOffsetSeconds,
-    protectsProviders: true,
+    avoidsNeedlessStops: true,
     configuration: state.configuration.configuration,
     status: {
       nodes: [

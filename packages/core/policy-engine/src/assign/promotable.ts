@@ -11,6 +11,7 @@ import { setNextRole } from '../steps/set-next-role.ts';
 import { applyColocation } from './colocation.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
 import { mergeScores } from './colocation-scores.ts';
+import { preferNodesOfDependents } from './dependents-of-role.ts';
 import { instanceComparison } from './instance-order.ts';
 import { currentRoleOf, homeOf, nextRoleOf } from './instance-placement.ts';
 import { resetCounts } from './instances.ts';
@@ -211,6 +212,7 @@ function sortByPromotion(state: ClusterState, clone: ResourceInstance): void {
       compare(a, b) ||
       placed(a) - placed(b),
   );
+  if (state.avoidsNeedlessStops) preferNodesOfDependents(state, clone);
   clone.merging = false;
 }
 

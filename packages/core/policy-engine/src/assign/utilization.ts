@@ -73,9 +73,9 @@ export function lacksCapacity(state: ClusterState, resource: ResourceInstance, n
   return !fits(node, totalOf(parts.filter(({ assignedTo }) => assignedTo && assignedTo !== node)));
 }
 
-/** Returns whether the input asks that no resource lose its last node with room to its own dependents. */
-export function protectsProviders({ input, options, pacemakerCompatible }: ClusterState): boolean {
-  return input.protectsProviders === true && options.placementStrategy !== 'default' && !pacemakerCompatible;
+/** Returns whether no resource may lose its last node with room to its own dependents. */
+export function protectsProviders({ avoidsNeedlessStops, options }: ClusterState): boolean {
+  return avoidsNeedlessStops && options.placementStrategy !== 'default';
 }
 
 /** Returns whether what is not yet assigned of some resources fits on a node together. */

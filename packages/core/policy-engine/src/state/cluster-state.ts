@@ -49,6 +49,7 @@ export interface FailedOperation {
 /** The working state of one scheduler run: the unpacked input and all decisions. */
 export class ClusterState {
   readonly input: ClusterInformation;
+  readonly avoidsNeedlessStops: boolean;
   readonly options: ClusterOptions;
   /** The current time in epoch seconds. */
   readonly nowSeconds: number;
@@ -139,6 +140,7 @@ export class ClusterState {
     pacemakerCompatible?: boolean | undefined;
   }) {
     this.input = init.input;
+    this.avoidsNeedlessStops = init.input.avoidsNeedlessStops === true && init.pacemakerCompatible !== true;
     this.options = init.options;
     this.nowSeconds = init.nowSeconds;
     this.quorate = init.quorate;

@@ -27,12 +27,12 @@ describe('a group whose last member is banned from its node', () => {
     });
 
   test('keeps its first member running if the other node is full', () => {
-    const input = { ...withRoomOnN2('1'), protectsProviders: true } as const;
+    const input = { ...withRoomOnN2('1'), avoidsNeedlessStops: true } as const;
     expect(assignments(input, 'disk', 'app')).toEqual(['n1', undefined]);
   });
 
   test('moves if the other node has room', () => {
-    const input = { ...withRoomOnN2('2'), protectsProviders: true } as const;
+    const input = { ...withRoomOnN2('2'), avoidsNeedlessStops: true } as const;
     expect(assignments(input, 'disk', 'app')).toEqual(['n2', 'n2']);
   });
 
@@ -51,14 +51,14 @@ describe('a resource with a higher priority than the one that it starts after', 
     });
 
   test('leaves the last node to it', () => {
-    expect(assignments({ ...withNodes('n1'), protectsProviders: true }, 'db', 'app')).toEqual([
+    expect(assignments({ ...withNodes('n1'), avoidsNeedlessStops: true }, 'db', 'app')).toEqual([
       'n1',
       undefined,
     ]);
   });
 
   test('has the first choice while there are two', () => {
-    expect(assignments({ ...withNodes('n1', 'n2'), protectsProviders: true }, 'db', 'app')).toEqual([
+    expect(assignments({ ...withNodes('n1', 'n2'), avoidsNeedlessStops: true }, 'db', 'app')).toEqual([
       'n2',
       'n1',
     ]);

@@ -9,6 +9,6 @@ export interface ClusterInformation {
   readonly status: ClusterStatus;
   /** Offset of local time from UTC on the scheduling node, in seconds. Applies to dates without a zone. @default 0 */
   readonly utcOffsetSeconds?: number;
-  /** Set if a resource must not lose the last node with room for it to its own dependents, as it can in Pacemaker. */
-  readonly protectsProviders?: true;
+  /** Set if a dependent's preference or capacity must not keep a related resource down, as it can in Pacemaker. */
+  readonly avoidsNeedlessStops?: true;
 }

@@ -1,0 +1,69 @@
+import type { ClusterInformation, Constraint } from '@holdfast/model';
+import { expect, test } from 'vitest';
+import { computeTransition } from '../../src/index.ts';
+import { clone } from '../collective-resources.ts';
+import { colocation, location } from '../constraints.ts';
+import { allStopped, attributes, cluster, primitive, up } from '../small-cluster.ts';
+
+/** The agent and the address both prefer n1. */
+function database(more: {
+  constraints?: Constraint[];
+  roomOnN1?: string;
+  scoreOnN2?: string;
+}): ClusterInformation {
+  const histories = { ...up('db'), ...allStopped('backup', 'vip') };
+  return cluster({
+    options: { 'placement-strategy': 'utilization' },
+    nodes: [
+      {
+        name: 'n1',
+        histories,
+        attributes: { 'master-db': '20' },
+        utilization: { cpu: more.roomOnN1 ?? '1' },
+      },
+      {
+        name: 'n2',
+        histories,
+        attributes: { 'master-db': more.scoreOnN2 ?? '10' },
+        utilization: { cpu: '1' },
+      },
+    ],
+    resources: [
+      clone('dbs', primitive('db'), { promotable: 'true' }),
+      primitive('backup', { priority: '1' }, { utilization: attributes({ cpu: '1' }) }),
+      primitive('vip'),
+    ],
+    constraints: [
+      ...['backup', 'vip'].map((id) => colocation(id, 'dbs', 'INFINITY', { withRole: 'Promoted' })),
+      location('vip', 'n1', '100'),
+      ...(more.constraints ?? []),
+    ],
+  });
+}
+
+function placement(input: ClusterInformation): (string | undefined)[] {
+  const { allResources } = computeTransition(input).state;
+  return ['vip', 'backup'].map((id) => allResources.find((each) => each.id === id)?.assignedTo?.name);
+}
+
+const BANNED = { constraints: [location('backup', 'n1', '-INFINITY')] };
+
+test.each([
+  ['is banned from', BANNED],
+  ['has no room on', { roomOnN1: '0' }],
+])(
+  'the promoted role avoids a node that one of its dependents %s, unless the input is a plain CIB',
+  (_, more) => {
+    expect(placement({ ...database(more), avoidsNeedlessStops: true })).toEqual(['n2', 'n2']);
+    expect(placement(database(more))).toEqual(['n1', undefined]);
+  },
+);
+
+test('no dependent gets an instance promoted that its agent has ruled out', () => {
+  const input = database({ ...BANNED, scoreOnN2: '-1' });
+  expect(placement({ ...input, avoidsNeedlessStops: true })).toEqual(['n1', undefined]);
+});
+
+test('the scores decide among the nodes on which all dependents can run', () => {
+  expect(placement({ ...database({}), avoidsNeedlessStops: true })).toEqual(['n1', 'n1']);
+});
