@@ -71,7 +71,12 @@ export class Possibilities {
 
   /** Returns whether a running instance has a reason not to leave a node in standby. */
   mayIgnoreStandby(instance: Instance): boolean {
-    const site = this.#siteOf(instance.id).map((id) => ({ id, node: instance.node }));
+    const dependents = this.#running
+      .on(instance.node)
+      .filter(({ id }) => this.#reach(id, ({ colocated }) => colocated).includes(instance.id));
+    const site = [instance, ...dependents]
+      .flatMap(({ id }) => this.#siteOf(id))
+      .map((id) => ({ id, node: instance.node }));
     const hasStuckProvider = this.chainOf(instance.id).some((id) =>
       this.#facts.stuck.has({ ...instance, id }),
     );
@@ -102,7 +107,7 @@ export class Possibilities {
 
   /**
    * Returns whether the configuration draws a service away from a node. A dependent of a database that names no role
-   * draws the primary. A dependent that is down draws its providers from a node that it is banned from.
+   * draws the primary. A dependent that is down draws its providers from a node on which it cannot run.
    */
   isDrawnFrom({ id, node }: Instance): boolean {
     const dependentsOf = (provider: string) =>
@@ -120,7 +125,10 @@ export class Possibilities {
       this.#running.has({ id: each.id, node: target });
     if (target === node) return false;
     if (database !== undefined && dependentsOf(database).some(isBeside)) return true;
-    return dependentsOf(id).some((each) => this.isMissing(each.id) && each.bannedFrom.has(node));
+    const { unstartable, broken } = this.#facts;
+    const isBarred = (each: Service) =>
+      each.bannedFrom.has(node) || [unstartable, broken].some((set) => set.has({ id: each.id, node }));
+    return dependentsOf(id).some((each) => this.isMissing(each.id) && isBarred(each));
   }
 
   /** Returns a service and everything that it needs, directly or not. */

@@ -181,7 +181,7 @@ test('a service that could not start again still stops when the role that it is 
   const cluster =
     new StackCluster(`${on('disk', 'n3')}\n${monitored('db', 'op monitor interval=900ms role=Promoted on-fail=demote')}
 clone dbs db meta promotable=true\nlocation primary dbs rule role=Promoted 10: #uname eq n1
-order later Mandatory: disk dbs\n${monitored('address')}\ncolocation with inf: address dbs:Promoted`);
+location only dbs -inf: n2\norder later Mandatory: disk dbs\n${monitored('address')}\ncolocation with inf: address dbs:Promoted`);
   cluster.loseUnfenced('n3');
   cluster.faults.set('n1 demote db', 7);
   cluster.crash('n1', 'db');
@@ -211,4 +211,13 @@ test.each([
   cluster.load(monitored('address', 'meta target-role=Stopped'), 3000);
   cluster.load(monitored('address', 'meta target-role=Started'), 3000);
   expect(cluster.where('address')).toEqual(['n1']);
+});
+
+test('two stacked clones leave a node in standby although their only other instances are lost', () => {
+  const cluster = new StackCluster(
+    `${cloned('disk')}\n${cloned('web')}\n${stacked('webs', 'disks')}\nlocation only disks -inf: n2`,
+  );
+  cluster.loseUnfenced('n3');
+  standby(cluster, 'n1');
+  expect([cluster.where('disk'), cluster.where('web')]).toEqual([['n3'], ['n3']]);
 });

@@ -94,7 +94,7 @@ class HindranceSearch {
     const mayServe = (service: Service) =>
       !service.instance.isLost &&
       keptDownBy(service, found) === undefined &&
-      (service.instance.managed
+      (service.instance.managed && workingNode(service) === undefined
         ? !isDisabled(service) && this.#state.nodes.some((node) => mayRunOn(service, node))
         : isActive(service));
     let serving = 0;
