@@ -216,3 +216,14 @@ order later Mandatory: disk app\nlocation only app -inf: n1`,
     ]);
   });
 });
+
+test('a primary that crashes twice keeps its role, even if more resources could run without it', () => {
+  const members = ['a', 'b', 'c'].map((id) => monitored(id)).join('\n');
+  const cluster = new StackCluster(`${replicatedDatabase()}\n${members}\ngroup batch a b c
+colocation apart -inf: batch address\nlocation only { dbs batch } rule -inf: #uname ne n1`);
+  for (let crash = 0; crash < 2; crash++) {
+    cluster.crash('n1', 'db');
+    cluster.run(5000);
+  }
+  expect([cluster.primaries('db'), cluster.where('address')]).toEqual([['n1'], ['n1']]);
+});

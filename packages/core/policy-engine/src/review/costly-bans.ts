@@ -65,8 +65,8 @@ function runsEverything({ allResources }: ClusterState): boolean {
   );
 }
 
-/** Counts the instances and promoted roles that are active once the plan has been executed. */
+/** Rates what is active once the plan has been executed. A promoted role outweighs any number of instances. */
 function servedBy({ allResources }: ClusterState): number {
   const instances = allResources.filter(({ isPrimitive }) => isPrimitive);
-  return instances.filter(willRun).length + instances.filter(willBePromoted).length;
+  return instances.filter(willRun).length + instances.filter(willBePromoted).length * (instances.length + 1);
 }
