@@ -21,7 +21,12 @@ import { withAgentMissingFailures, withGrantedRole } from './engine-input/agent-
 import { type ClusterViewOptions, clusterView } from './engine-input/cluster-view.ts';
 import { coldMoves, withDerivedOptions, withMembers } from './engine-input/derived-configuration.ts';
 import type { FailedProbes } from './engine-input/failed-probes.ts';
-import { readinessRestrictions, sbdRestrictions, strayUnits } from './engine-input/host-findings.ts';
+import {
+  readinessRestrictions,
+  sbdRestrictions,
+  strayUnits,
+  unprovenResources,
+} from './engine-input/host-findings.ts';
 import { lastDrainedBans, lastDrainedNode } from './engine-input/last-drained.ts';
 import { type NodeRestriction, withRestrictions } from './engine-input/node-restrictions.ts';
 import {
@@ -163,6 +168,7 @@ function restrictionsOf(configuration: Configuration, sources: InputSources): No
     ...readinessRestrictions(sources),
     ...sbdRestrictions(sources),
     ...strayUnits(sources),
+    ...unprovenResources(sources),
     ...beingProbed.map((node) => ({ node, kind: 'ban', reason: 'being-probed' }) as const),
     ...(stalled?.bans(configuration) ?? []),
     ...(migrations?.bans(configuration) ?? []),

@@ -103,6 +103,14 @@ function streaksIn(attributes: Readonly<Record<string, string>>): Map<string, St
   return streaks;
 }
 
+/** Returns the instances whose start has failed on a node with these attributes, and that may still be retried. */
+export function failedStarts(attributes: Readonly<Record<string, string>>, wallMs: number): string[] {
+  return [...streaksIn(attributes)].flatMap(([instance, { retries, lastMs }]) => {
+    const hasFailed = retries > 0 || `fail-count-${instance}#start_0` in attributes;
+    return hasFailed && wallMs < lastMs + 2 * LONGEST_RETRY_MS ? instance : [];
+  });
+}
+
 /** The wait of one instance on one node before its restart. */
 export interface RestartWait {
   readonly instance: string;

@@ -26,10 +26,11 @@ import { banUnreadyNodes } from './node-criteria/readiness-bans.ts';
 import { applyObstacles, hasObstacles } from './obstacles/apply-obstacles.ts';
 import { Dependencies } from './obstacles/dependencies.ts';
 import { fenceStuck, stuckWithoutTicket } from './obstacles/lost-tickets.ts';
+import { hasCompetition, unplaceWaitingCompetitors } from './obstacles/waiting-competitors.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
 import { costlyBans } from './review/costly-bans.ts';
-import { recheckAfterPartialRecovery } from './review/partial-recoveries.ts';
+import { requestFollowUp } from './review/follow-ups.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
 import { unpackAbsentNodes } from './unpack/absent-nodes.ts';
@@ -98,6 +99,12 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   // A fencing changes how the rest of the input is read.
   if (stuck.length > 0) return computeOnce(input, options, { ...corrections, stuck: new Set(stuck) });
   if (dependencies) applyObstacles(state, dependencies);
+  const competing =
+    state.avoidsNeedlessStops && hasCompetition(state)
+      ? (dependencies ?? new Dependencies(state))
+      : undefined;
+  if (competing) unplaceWaitingCompetitors(state, competing);
+  if (competing && protectsProviders(state)) noteOrderedProviders(state, competing);
   // These bans pass or may be lifted, so nothing is concluded from them about what can run.
   banDelayedInstances(state);
   const unready = banUnreadyNodes(state, lifted, options.needsReadyNodes === true);
@@ -107,12 +114,11 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   handleConfigurationChanges(state);
   // Pacemaker stops a healthy resource for a move even if the start must wait for fencing; Holdfast defers the stop.
   const healthy = state.pacemakerCompatible ? undefined : healthyInstances(state);
-  if (protectsProviders(state)) noteOrderedProviders(state, dependencies ?? new Dependencies(state));
   assignResources(state);
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
   applyOrderings(state, dependencies);
-  if (dependencies) recheckAfterPartialRecovery(state);
+  if (dependencies || competing) requestFollowUp(state);
   scheduleStrayStops(state);
   const decisions = summarise(state);
   createNotifications(state);

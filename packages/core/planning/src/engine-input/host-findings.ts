@@ -3,10 +3,12 @@ import {
   FENCE_SBD,
   findingsFromText,
   type ResourceHistory,
+  resourceIdOf,
   SBD_ATTRIBUTE,
   SBD_RECORD_LEVEL,
   UNREADY_ATTRIBUTE,
 } from '@holdfast/model';
+import { failedStarts } from '../restart-rule.ts';
 import type { ClusterViewOptions } from './cluster-view.ts';
 import type { NodeRestriction } from './node-restrictions.ts';
 
@@ -25,6 +27,16 @@ export function readinessRestrictions(sources: Sources): NodeRestriction[] {
         ...(state !== 'unready' && { isAhead: true }),
       };
     }),
+  );
+}
+
+/** Returns the primitives whose starts have lately failed. A forecast looks beyond that, as it does beyond restart waits. */
+export function unprovenResources(sources: ClusterViewOptions): NodeRestriction[] {
+  if (!sources.delaysRestarts) return [];
+  return [...currentReports(sources)].flatMap(([node, { attributes }]) =>
+    failedStarts(attributes, sources.wallMs).map(
+      (instance) => ({ node, kind: 'unproven', resource: resourceIdOf(instance) }) as const,
+    ),
   );
 }
 

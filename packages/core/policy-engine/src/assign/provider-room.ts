@@ -1,19 +1,37 @@
 import { INFINITY_SCORE } from '@holdfast/model';
 import type { Dependencies } from '../obstacles/dependencies.ts';
-import { isDisabled, mayRunOn } from '../obstacles/services.ts';
+import { isDisabled, mayRunOn, type Service } from '../obstacles/services.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
 import { hasRoomFor } from './utilization.ts';
 
-/** Records what each instance that needs capacity starts after. Clones are left out, because they have other nodes. */
+/** Limit on the services that are followed from one instance, since long chains would take quadratic time. */
+const MAX_FOLLOWED = 100;
+
+/** Records what each instance that needs capacity starts after, directly or not. */
 export function noteOrderedProviders(state: ClusterState, dependencies: Dependencies): void {
   for (const service of dependencies.services) {
     if (service.isRole || service.instance.utilization.size === 0) continue;
-    const ordered = dependencies.of(service).filter(({ kind }) => kind === 'order');
-    const providers = ordered.map(({ provider }) => provider).filter((each) => !each.top(true).isCollective);
+    const providers = singleProvidersOf(service, dependencies);
     if (providers.length > 0) state.orderedProviders.set(service.instance, providers);
   }
+}
+
+/** Clones are followed but not returned, because they have other nodes. */
+function singleProvidersOf(first: Service, dependencies: Dependencies): ResourceInstance[] {
+  const followed = new Set([first]);
+  const found = new Set<ResourceInstance>();
+  for (const service of followed)
+    for (const { provider, kind, needsPromoted } of dependencies.of(service)) {
+      if (kind !== 'order' && kind !== 'colocation') continue;
+      const services = dependencies.servicesOf(provider, needsPromoted);
+      if (!provider.top(true).isCollective) found.add(provider);
+      // The instances of a clone all have the same dependencies.
+      for (const each of provider.isCollective ? services.slice(0, 1) : services)
+        if (followed.size < MAX_FOLLOWED) followed.add(each);
+    }
+  return [...found];
 }
 
 /** Bans a resource from the last node with room for something that it starts after. Neither would run otherwise. */

@@ -66,6 +66,11 @@ function withDependents(
       if (need && (!need.promotedOnly || primaryRole === Role.promoted))
         mark(dependent, { id: need.id, promotedOnly: dependentRole === Role.promoted });
     }
+    // An instance without a node has no start, and thus no orderings.
+    for (const each of state.allResources) {
+      const need = needOf(each.awaited);
+      if (need && !need.promotedOnly) mark(each, need);
+    }
     for (const { first, second } of orderings) {
       const need = needOf(first.resource);
       if (need && second.resource && (!need.promotedOnly || first.task.startsWith('promote')))

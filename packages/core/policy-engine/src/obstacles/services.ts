@@ -28,6 +28,10 @@ export function workingNode(service: Service): NodeInstance | undefined {
   return runningOn.find(({ online, unclean }) => online && !unclean);
 }
 
+export function hasStarted({ runningOn, startPending, failed, stopByFailure }: ResourceInstance): boolean {
+  return runningOn.length > 0 && !startPending && !(failed && stopByFailure);
+}
+
 /** Returns whether the operator wants a service to end. */
 export function isDisabled({ instance: { meta, removed }, isRole }: Service): boolean {
   const wanted = parseRole(meta.get('target-role'));

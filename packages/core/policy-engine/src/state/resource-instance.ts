@@ -127,6 +127,8 @@ export class ResourceInstance {
   neededBy: string | undefined = undefined;
   /** What an absent node may run without a record: the instance, or only its promoted role. */
   unaccounted: 'instance' | 'role' | undefined = undefined;
+  /** The provider until whose start the instance gets no node. */
+  awaited: ResourceInstance | undefined = undefined;
   /** Why the instance may not start. */
   startHold: string | undefined = undefined;
   /** Why the instance may not be promoted. */

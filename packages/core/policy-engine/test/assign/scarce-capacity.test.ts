@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../../src/index.ts';
-import { group } from '../collective-resources.ts';
+import { clone, group } from '../collective-resources.ts';
 import { location, order } from '../constraints.ts';
 import { allStopped, attributes, cluster, primitive, up } from '../small-cluster.ts';
 
@@ -55,6 +55,14 @@ describe('a resource with a higher priority than the one that it starts after', 
       'n1',
       undefined,
     ]);
+  });
+
+  test('leaves it even if a clone lies between them', () => {
+    const { configuration, ...rest } = withNodes('n1');
+    const resources = [...configuration.resources, clone('webs', primitive('web'))];
+    const constraints = [order('db', 'webs'), order('webs', 'app')];
+    const input = { ...rest, configuration: { ...configuration, resources, constraints } };
+    expect(assignments({ ...input, avoidsNeedlessStops: true }, 'db', 'app')).toEqual(['n1', undefined]);
   });
 
   test('has the first choice while there are two', () => {

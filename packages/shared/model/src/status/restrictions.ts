@@ -53,6 +53,8 @@ export type Restriction =
     }
   /** The instance on this node was started behind the cluster's back, while the node `owner` had the primitive. */
   | { readonly kind: 'stray'; readonly resource: string; readonly owner: string }
+  /** A start of the primitive has lately failed on this node. Until it runs, its dependents displace nothing. */
+  | { readonly kind: 'unproven'; readonly resource: string }
   /** The primitive stays on this node, because its live migration has failed. */
   | { readonly kind: 'keep'; readonly resource: string }
   /** The primitive or, without one, every resource leaves this node by a stop instead of a live migration. */

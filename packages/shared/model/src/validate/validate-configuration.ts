@@ -15,7 +15,7 @@ import { findHiddenCharacters } from './find-hidden-characters.ts';
 import { findIneffectiveSettings } from './find-ineffective-settings.ts';
 import { findLoops } from './find-loops.ts';
 import { findPasswordErrors } from './find-password-errors.ts';
-import { findPlacementTraps } from './find-placement-traps.ts';
+import { findPrimaryPulls } from './find-primary-pulls.ts';
 import { findProposalErrors } from './find-proposal-errors.ts';
 import { findRedisRisks } from './find-redis-risks.ts';
 import { findSharedAddresses } from './find-shared-addresses.ts';
@@ -56,7 +56,7 @@ export function validateConfiguration(
     ...nodeWarnings(configuration, options.nodes),
     ...fencingWarnings(configuration),
     ...findRedisRisks(configuration),
-    ...findPlacementTraps(configuration),
+    ...findPrimaryPulls(configuration),
     ...findSharedAddresses(configuration),
     ...sharedDataWarnings(configuration, options.nodes),
     ...findProposalErrors(entities),

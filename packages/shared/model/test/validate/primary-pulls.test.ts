@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
 import { validateConfiguration } from '../../src/index.ts';
 
-const RESOURCES = `${['db', 'app', 'disk', 'batch'].map((id) => `primitive ${id} ocf:test:${id}`).join('\n')}
+const RESOURCES = `${['db', 'app', 'disk'].map((id) => `primitive ${id} ocf:test:${id}`).join('\n')}
 clone dbs db meta promotable=true`;
 
 const warnings = (constraints: string) =>
@@ -16,23 +16,12 @@ test('a colocation with a promotable clone that names no role is pointed out', (
   ]);
 });
 
-test('an anti-colocation with a resource that starts after another is pointed out', () => {
-  expect(warnings('colocation it -inf: batch app\norder later Mandatory: disk app')).toEqual([
-    expect.stringContaining('batch gives way to app even while app cannot start without disk'),
-  ]);
-});
-
 test.each([
   'colocation it inf: app dbs:Promoted',
   'colocation it inf: app dbs influence=false',
   'colocation it -inf: app dbs',
   'clone apps app\ncolocation it inf: apps dbs',
   'clone disks disk\ncolocation it inf: app disks',
-  'colocation it -inf: app batch\norder later Mandatory: disk app',
-  'colocation it -100: batch app\norder later Mandatory: disk app',
-  'colocation it -inf: batch app\norder later Optional: disk app',
-  'colocation it -inf: batch app\norder later Mandatory: disk app\ncolocation with inf: app disk',
-  'colocation it -inf: batch app\norder later Mandatory: disk app\norder too Mandatory: disk batch',
 ])('nothing is pointed out in %j', (constraints) => {
   expect(warnings(constraints)).toEqual([]);
 });
