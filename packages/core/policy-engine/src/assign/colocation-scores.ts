@@ -8,7 +8,8 @@ import { Role } from '../state/role.ts';
 import { anyAvailable, isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
 import { colocationKeyFor } from './colocation-nodes.ts';
-import { hasRoomFor, protectsProviders } from './utilization.ts';
+import { isDrawnInVain } from './provider-room.ts';
+import { protectsProviders } from './utilization.ts';
 
 /*
  * Adds the node preferences of dependents to the scores of their colocation primary.
@@ -62,24 +63,8 @@ export function addDependentScores(
     options,
   });
   if (merged === undefined || merged === target.allowed) return;
-  // A node without room is no more usable than one that is down.
-  if (
-    protectsProviders(state) &&
-    !hasRoomIn(state, merged, target) &&
-    hasRoomIn(state, target.allowed, target)
-  )
-    return;
+  if (protectsProviders(state) && isDrawnInVain(state, target, merged)) return;
   target.allowed.adopt(merged, colocation.id);
-}
-
-function hasRoomIn(state: ClusterState, table: NodeTable, resource: ResourceInstance): boolean {
-  return state.nodes.some(
-    (node) =>
-      table.has(node.index) &&
-      table.score(node.index) >= 0 &&
-      isAvailable(node) &&
-      hasRoomFor(state, node, [resource]),
-  );
 }
 
 interface Merge {

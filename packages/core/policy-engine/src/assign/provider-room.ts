@@ -2,9 +2,13 @@ import { INFINITY_SCORE } from '@holdfast/model';
 import type { Dependencies } from '../obstacles/dependencies.ts';
 import { isDisabled, mayRunOn, type Service } from '../obstacles/services.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { NodeInstance } from '../state/node-instance.ts';
+import type { NodeTable } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
+import { isAvailable } from '../steps/node-available.ts';
 import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
-import { hasRoomFor } from './utilization.ts';
+import { colocationsOf } from './colocation-lists.ts';
+import { hasRoomFor, mandatorySet } from './utilization.ts';
 
 /** Limit on the services that are followed from one instance, since long chains would take quadratic time. */
 const MAX_FOLLOWED = 100;
@@ -54,4 +58,35 @@ export function leaveRoomForProviders(state: ClusterState, resource: ResourceIns
         `${DESCRIBED_SOURCE}${provider.id} needs its capacity`,
       );
   }
+}
+
+/**
+ * Returns whether the bans of its dependents would draw a resource from a node with room for it to nodes that are too
+ * small, either for the resource itself or for each banned dependent together with what that must run with.
+ */
+export function isDrawnInVain(state: ClusterState, resource: ResourceInstance, merged: NodeTable): boolean {
+  const isUsable = (table: NodeTable, node: NodeInstance) =>
+    table.has(node.index) && table.score(node.index) >= 0 && isAvailable(node);
+  const left = state.nodes.filter((node) => isUsable(merged, node));
+  const given = state.nodes.filter(
+    (node) =>
+      isUsable(resource.allowed, node) && !isUsable(merged, node) && hasRoomFor(state, node, [resource]),
+  );
+  if (given.length === 0) return false;
+  const banned = [...mandatorySet(state, resource)].filter(
+    ({ assigned, allowed }) =>
+      !assigned && given.some(({ index }) => allowed.score(index) <= -INFINITY_SCORE),
+  );
+  const stacks = banned.length === 0 ? [[resource]] : banned.slice(0, MAX_FOLLOWED).map(stackOf);
+  return !stacks.some((stack) => left.some((node) => hasRoomFor(state, node, [resource, ...stack])));
+}
+
+/** Returns a resource with all that it must run with. Of a group, only the first member is certain to run. */
+function stackOf(resource: ResourceInstance): ResourceInstance[] {
+  const stack = new Set(resource.primitives().slice(0, 1));
+  for (const each of stack)
+    for (const { primary, score } of colocationsOf(each))
+      if (score >= INFINITY_SCORE && !primary.isCollective)
+        for (const part of primary.primitives()) stack.add(part);
+  return [...stack];
 }

@@ -181,7 +181,7 @@ function isIn(parts: ReadonlySet<ResourceInstance>, instance: ResourceInstance):
 }
 
 /** Returns all resources linked to this one by mandatory colocations, nearest first, even through assigned ones. */
-function mandatorySet(state: ClusterState, resource: ResourceInstance): ReadonlySet<ResourceInstance> {
+export function mandatorySet(state: ClusterState, resource: ResourceInstance): ReadonlySet<ResourceInstance> {
   const found = new Set([resource]);
   // Iterating over a `Set` also visits entries added during the loop, so this is a breadth-first search.
   for (const each of found) {

@@ -2,7 +2,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../../src/index.ts';
 import { clone, group } from '../collective-resources.ts';
-import { location, order } from '../constraints.ts';
+import { colocation, location, order } from '../constraints.ts';
 import { allStopped, attributes, cluster, primitive, up } from '../small-cluster.ts';
 
 const options = { 'placement-strategy': 'utilization' };
@@ -29,6 +29,22 @@ describe('a group whose last member is banned from its node', () => {
   test('keeps its first member running if the other node is full', () => {
     const input = { ...withRoomOnN2('1'), avoidsNeedlessStops: true } as const;
     expect(assignments(input, 'disk', 'app')).toEqual(['n1', undefined]);
+  });
+
+  test('does not draw its provider to a node that has no room for both', () => {
+    const { configuration, ...rest } = withRoomOnN2('2');
+    const [n1, n2] = configuration.nodes;
+    const input = {
+      ...rest,
+      avoidsNeedlessStops: true,
+      configuration: {
+        ...configuration,
+        nodes: [{ ...n1!, utilization: attributes({ cpu: '2' }) }, n2!],
+        resources: [...configuration.resources, sized('base')],
+        constraints: [...configuration.constraints, colocation('shop', 'base')],
+      },
+    } as const;
+    expect(assignments(input, 'base', 'disk', 'app')).toEqual(['n1', 'n1', undefined]);
   });
 
   test('moves if the other node has room', () => {
