@@ -1,5 +1,5 @@
 import { type Circumstances, type Instance, Instances } from './circumstances.ts';
-import type { Service, Stack } from './services.ts';
+import { roleOf, type Service, type Stack } from './services.ts';
 
 /**
  * Decides what can run, from the configuration, the faults and what really runs on the healthy nodes.
@@ -38,8 +38,14 @@ export class Possibilities {
     return !isExpelled && !this.#lacksSibling(instance) && this.objectionTo(instance) === undefined;
   }
 
-  /** Returns the possibilities after some instances have gone back to their earlier nodes, if they all can. */
-  afterReturnOf(earlier: readonly Instance[]): Possibilities | undefined {
+  /**
+   * Returns the possibilities after some instances have gone back to their earlier nodes, if they all can, together
+   * with what is now colocated with them.
+   */
+  afterReturnOf(movers: readonly Instance[]): Possibilities | undefined {
+    const earlier = movers.flatMap(({ id, node }) =>
+      this.#siteOf(id).flatMap((each) => (this.#running.nodesOf(each).length > 0 ? { id: each, node } : [])),
+    );
     const moved = this.#after(earlier);
     return earlier.every((each) => moved.#canStart(each)) ? moved : undefined;
   }
@@ -65,7 +71,12 @@ export class Possibilities {
 
   /** Returns whether a running instance has a reason not to leave a node in standby. */
   mayIgnoreStandby(instance: Instance): boolean {
-    const site = this.#siteOf(instance.id).map((id) => ({ id, node: instance.node }));
+    const dependents = this.#running
+      .on(instance.node)
+      .filter(({ id }) => this.#reach(id, ({ colocated }) => colocated).includes(instance.id));
+    const site = [instance, ...dependents]
+      .flatMap(({ id }) => this.#siteOf(id))
+      .map((id) => ({ id, node: instance.node }));
     const hasStuckProvider = this.chainOf(instance.id).some((id) =>
       this.#facts.stuck.has({ ...instance, id }),
     );
@@ -94,6 +105,32 @@ export class Possibilities {
     return !this.#facts.hasTicket && this.chainOf(id).some((each) => this.#service(each).needsTicket);
   }
 
+  /**
+   * Returns whether the configuration draws a service away from a node. A dependent of a database that names no role
+   * draws the primary. A dependent that is down draws its providers from a node on which it cannot run.
+   */
+  isDrawnFrom({ id, node }: Instance): boolean {
+    const dependentsOf = (provider: string) =>
+      [...this.#stack.services.values()].filter(
+        (each) =>
+          !each.isClone &&
+          each.isCritical &&
+          this.#reach(each.id, ({ colocated }) => colocated).includes(provider),
+      );
+    const database = [...this.#service(id).colocated].find((each) => roleOf(each) === id);
+    const [target = node] = this.#running.nodesOf(id);
+    const isBeside = (each: Service) =>
+      each.id !== id &&
+      each.colocated.has(database ?? '') &&
+      this.#running.has({ id: each.id, node: target });
+    if (target === node) return false;
+    if (database !== undefined && dependentsOf(database).some(isBeside)) return true;
+    const { unstartable, broken } = this.#facts;
+    const isBarred = (each: Service) =>
+      each.bannedFrom.has(node) || [unstartable, broken].some((set) => set.has({ id: each.id, node }));
+    return dependentsOf(id).some((each) => this.isMissing(each.id) && isBarred(each));
+  }
+
   /** Returns a service and everything that it needs, directly or not. */
   chainOf(id: string): string[] {
     return this.#reach(id, ({ colocated, after }) => [...colocated, ...after]);
@@ -112,6 +149,9 @@ export class Possibilities {
     const site = this.#siteOf(instance.id);
     const companions = [...this.#running].filter(({ id }) => site.includes(id));
     if (companions.some((each) => this.#isPinned(each))) return false;
+    // Capacity is assigned greedily, and a promoted role is placed before all of it is known to be taken.
+    const role = companions.find(({ id }) => id.endsWith(roleOf('')));
+    if (role && !this.#hasRoom({ id: instance.id, node: role.node })) return false;
     const arrivals = [...companions.map(({ id }) => ({ id, node: instance.node })), instance];
     const moved = this.#after(arrivals);
     return arrivals.every((each) => moved.#canStart(each));
@@ -126,7 +166,12 @@ export class Possibilities {
     const hasDied = (each: Instance) =>
       (colocated.has(each.id) || after.has(each.id)) && !this.#running.has(each);
     const isServed = this.chainOf(id).every((each) => each === id || this.#running.nodesOf(each).length > 0);
-    return isServed && !stuck.on(node).some(hasDied) && this.objectionTo(instance) === undefined;
+    const isServedHere = this.#reach(id, (each) => each.colocated).every(
+      (each) => each === id || this.#running.has({ id: each, node }),
+    );
+    return (
+      isServed && isServedHere && !stuck.on(node).some(hasDied) && this.objectionTo(instance) === undefined
+    );
   }
 
   #lacksSibling({ id, node }: Instance): boolean {
@@ -148,6 +193,9 @@ export class Possibilities {
   /** Returns whether an instance cannot be stopped, or has a dependent that could not be stopped and started again. */
   #isPinned(instance: Instance): boolean {
     if (this.#facts.stuck.has(instance) || this.unstoppableDependentOf(instance)) return true;
+    const { lost = '', refreshed } = this.#facts;
+    const unprobed = [...refreshed].filter((id) => this.#running.nodesOf(id).length === 0);
+    if (unprobed.some((id) => this.#mustStopBefore({ id, node: lost }, instance))) return true;
     const waiting = [...this.#running].filter(({ id }) => this.#awaitsLostNode(id));
     if (waiting.some((each) => each.id === instance.id || this.#mustStopBefore(each, instance))) return true;
     return [...this.#facts.stuck.on(instance.node)].some(({ id }) => this.chainOf(id).includes(instance.id));
@@ -159,23 +207,28 @@ export class Possibilities {
     return providers.some((each) => this.#facts.stuck.has({ id: each, node }));
   }
 
-  /** Of a clone, a dependent needs only the instance on its own node. */
+  /** Of a clone, a dependent needs only the instance on its own node, unless it is a clone without `interleave`. */
   #mustStopBefore(dependent: Instance, provider: Instance): boolean {
     const { held, stuck } = this.#facts;
-    return [...this.#service(dependent.id).after].some((id) => {
+    const { after, copy, needsWholeClones } = this.#service(dependent.id);
+    return [...after].some((id) => {
       const { isClone } = this.#service(id);
-      if (id === provider.id) return !isClone || dependent.node === provider.node;
+      const isLocal = isClone && (!needsWholeClones || copy.has(id));
+      if (id === provider.id) return !isLocal || dependent.node === provider.node;
       const [node = dependent.node] = isClone
         ? []
         : [this.#running, held, stuck].flatMap((each) => each.nodesOf(id));
-      return this.#mustStopBefore({ id, node }, provider);
+      const nodes = isClone && !isLocal ? this.#facts.dataNodes : [node];
+      return nodes.some((each) => this.#mustStopBefore({ id, node: each }, provider));
     });
   }
 
   #hasRoom({ id, node }: Instance): boolean {
-    const ids = new Set(
-      [...this.#running.on(node), ...this.#facts.stuck.on(node), { id }].map((each) => each.id),
-    );
+    // An instance that has died keeps its share until it can be stopped.
+    const unstopped = this.#facts.stuck
+      .on(node)
+      .flatMap((stuck) => this.#reach(stuck.id, ({ colocated, after }) => colocated.intersection(after)));
+    const ids = new Set([...this.#running.on(node).map((each) => each.id), ...unstopped, id]);
     const load = [...ids].reduce((sum, each) => sum + this.#service(each).load, 0);
     return this.#service(id).load === 0 || load <= (this.#stack.capacities.get(node) ?? load);
   }

@@ -83,6 +83,7 @@ export function clusterView(options: ClusterViewOptions, read: ReadHistories): C
       'execution-date': String(Math.floor(wallMs / 1000)),
     },
     utcOffsetSeconds: options.utcOffsetSeconds,
+    avoidsNeedlessStops: true,
     configuration: state.configuration.configuration,
     status: {
       nodes: [

@@ -1,6 +1,13 @@
 import { provesStopped, type ReportedState } from '@holdfast/cluster-state';
-import { FENCE_SBD, type ResourceHistory, SBD_ATTRIBUTE, SBD_RECORD_LEVEL } from '@holdfast/model';
+import {
+  FENCE_SBD,
+  type ResourceHistory,
+  resourceIdOf,
+  SBD_ATTRIBUTE,
+  SBD_RECORD_LEVEL,
+} from '@holdfast/model';
 import { findingsFromText, UNREADY_ATTRIBUTE } from '@holdfast/protocol';
+import { failedStarts } from '../restart-rule.ts';
 import type { ClusterViewOptions } from './cluster-view.ts';
 import type { NodeRestriction } from './node-restrictions.ts';
 
@@ -19,6 +26,16 @@ export function readinessRestrictions(sources: Sources): NodeRestriction[] {
         ...(state !== 'unready' && { isAhead: true }),
       };
     }),
+  );
+}
+
+/** Returns the primitives whose starts have lately failed. A forecast looks beyond that, as it does beyond restart waits. */
+export function unprovenResources(sources: ClusterViewOptions): NodeRestriction[] {
+  if (!sources.delaysRestarts) return [];
+  return [...currentReports(sources)].flatMap(([node, { attributes }]) =>
+    failedStarts(attributes, sources.wallMs).map(
+      (instance) => ({ node, kind: 'unproven', resource: resourceIdOf(instance) }) as const,
+    ),
   );
 }
 

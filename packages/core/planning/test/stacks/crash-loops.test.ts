@@ -169,3 +169,61 @@ clone disks disk meta interleave=true\norder disk-first Mandatory: disks dbs\nco
   expect(cluster.status().failures.map(({ resource }) => resource)).toEqual(['disk']);
   expect([cluster.primaries('db'), cluster.where('address')]).toEqual([['n1'], ['n1']]);
 });
+
+test.each(['n1', 'n2', 'n3'])(
+  'an instance that is colocated with an interleaved clone is retried on %s',
+  (node) => {
+    const cluster = new StackCluster(`${monitored('disk')}\nclone disks disk meta interleave=true
+${monitored('web')}\nclone webs web meta interleave=true\ncolocation with inf: webs disks`);
+    for (const each of ['n1', 'n2', 'n3']) {
+      cluster.faults.set(`${each} start web`, 1);
+      cluster.crash(each, 'web');
+    }
+    cluster.run(5000);
+    cluster.faults.delete(`${node} start web`);
+    expect(cluster.run(60_000, () => cluster.where('web').includes(node))).toBe(true);
+  },
+);
+
+describe('a service that has failed everywhere, and has started again where its dependent cannot run', () => {
+  function afterOutage(repaired: readonly string[]): StackCluster {
+    const cluster = new StackCluster(
+      `${monitored('disk')}\n${monitored('app')}\ncolocation with inf: app disk
+order later Mandatory: disk app\nlocation only app -inf: n1`,
+      ['n1', 'n2'],
+    );
+    for (const node of ['n1', 'n2']) cluster.faults.set(`${node} start disk`, 1);
+    cluster.crash('n2', 'disk');
+    cluster.run(5000);
+    cluster.faults.delete('n1 start disk');
+    cluster.load('node n2 attributes standby=on', 15_000);
+    expect([cluster.where('disk'), cluster.where('app')]).toEqual([['n1'], []]);
+    for (const node of repaired) cluster.faults.delete(`${node} start disk`);
+    cluster.takeOperations();
+    cluster.load('node n2 attributes standby=off', 60_000);
+    return cluster;
+  }
+
+  test('moves to the node of the dependent', () => {
+    expect(afterOutage(['n2']).where('app')).toEqual(['n2']);
+  });
+
+  test('tries that node only once', () => {
+    const cluster = afterOutage([]);
+    expect(cluster.takeOperations().filter((line) => line.endsWith('start disk'))).toEqual([
+      'n2 start disk',
+      'n1 start disk',
+    ]);
+  });
+});
+
+test('a primary that crashes twice keeps its role, even if more resources could run without it', () => {
+  const members = ['a', 'b', 'c'].map((id) => monitored(id)).join('\n');
+  const cluster = new StackCluster(`${replicatedDatabase()}\n${members}\ngroup batch a b c
+colocation apart -inf: batch address\nlocation only { dbs batch } rule -inf: #uname ne n1`);
+  for (let crash = 0; crash < 2; crash++) {
+    cluster.crash('n1', 'db');
+    cluster.run(5000);
+  }
+  expect([cluster.primaries('db'), cluster.where('address')]).toEqual([['n1'], ['n1']]);
+});

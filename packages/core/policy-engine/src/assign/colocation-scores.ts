@@ -8,6 +8,8 @@ import { Role } from '../state/role.ts';
 import { anyAvailable, isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
 import { colocationKeyFor } from './colocation-nodes.ts';
+import { isDrawnInVain } from './provider-room.ts';
+import { protectsProviders } from './utilization.ts';
 
 /*
  * Adds the node preferences of dependents to the scores of their colocation primary.
@@ -60,9 +62,9 @@ export function addDependentScores(
     factor: colocation.score / INFINITY_SCORE,
     options,
   });
-  if (merged !== undefined && merged !== target.allowed) {
-    target.allowed.adopt(merged, colocation.id);
-  }
+  if (merged === undefined || merged === target.allowed) return;
+  if (protectsProviders(state) && isDrawnInVain(state, target, merged)) return;
+  target.allowed.adopt(merged, colocation.id);
 }
 
 interface Merge {

@@ -12,6 +12,7 @@ import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { addDependentScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
 import { type Assign, assignTo, recordScores, recordUtilization } from './node-assignment.ts';
+import { leaveRoomForProviders } from './provider-room.ts';
 import { compareNodes, sortedNodes } from './sort-nodes.ts';
 import { banInsufficientCapacity } from './utilization.ts';
 
@@ -33,6 +34,7 @@ export function assignPrimitive(
   if (resource.assigning) return undefined;
   resource.assigning = true;
   applyColocations(state, assign, resource);
+  leaveRoomForProviders(state, resource);
   const { options } = state;
   if (resource.nextRole === Role.stopped) {
     adjustScoreEverywhere(state, resource, -INFINITY_SCORE, 'target-role');
@@ -123,7 +125,15 @@ function assignBestNode(
     if (score >= allowed.score(best.index) && score >= 0 && isAvailable(prefer)) chosen = prefer;
   }
   if (chosen === undefined && best !== undefined) chosen = keepIfEqual(resource, best);
-  assignTo(resource, chosen, { force: false, stopIfFail });
+  if (resource.pin === undefined) assignTo(resource, chosen, { force: false, stopIfFail });
+  else assignPinned(resource, resource.pin.node, chosen);
+}
+
+/** Leaves an instance on its node, and marks it if it would have gone. A clone may offer a better node to another. */
+function assignPinned(resource: ResourceInstance, node: NodeInstance, best: NodeInstance | undefined): void {
+  const isAllowed = isAvailable(node) && resource.allowed.score(node.index) >= 0;
+  if (!isAllowed || (best !== node && !resource.top(true).isCollective)) resource.isKept = true;
+  assignTo(resource, node, { force: !isAllowed, stopIfFail: false });
 }
 
 function keepIfEqual(resource: ResourceInstance, best: NodeInstance): NodeInstance {

@@ -34,7 +34,7 @@ export function resetCapacities(state: ClusterState): void {
 
 /** Returns the node on which an obstacle keeps a primitive. It takes its capacity there whatever its priority. */
 function reservedNode(resource: ResourceInstance): NodeInstance | undefined {
-  return resource.isPrimitive && resource.obstacle !== undefined ? currentNode(resource) : undefined;
+  return resource.isPrimitive && resource.obstacle !== undefined ? currentNode(resource) : resource.pin?.node;
 }
 
 /** Subtracts a resource's utilization, even if the node lacks it: an unmanaged resource may run anywhere. */
@@ -71,6 +71,20 @@ export function lacksCapacity(state: ClusterState, resource: ResourceInstance, n
   const { parent } = resource;
   const parts = parent?.isGroup && parent.isCollocated ? parent.children : [resource];
   return !fits(node, totalOf(parts.filter(({ assignedTo }) => assignedTo && assignedTo !== node)));
+}
+
+/** Returns whether no resource may lose its last node with room to its own dependents. */
+export function protectsProviders({ avoidsNeedlessStops, options }: ClusterState): boolean {
+  return avoidsNeedlessStops && options.placementStrategy !== 'default';
+}
+
+/** Returns whether what is not yet assigned of some resources fits on a node together. */
+export function hasRoomFor(
+  state: ClusterState,
+  node: NodeInstance,
+  resources: readonly ResourceInstance[],
+): boolean {
+  return fits(node, sumUtilization(state, new Set(resources)));
 }
 
 function fits(node: NodeInstance, needs: ReadonlyMap<string, number>): boolean {
@@ -167,7 +181,7 @@ function isIn(parts: ReadonlySet<ResourceInstance>, instance: ResourceInstance):
 }
 
 /** Returns all resources linked to this one by mandatory colocations, nearest first, even through assigned ones. */
-function mandatorySet(state: ClusterState, resource: ResourceInstance): ReadonlySet<ResourceInstance> {
+export function mandatorySet(state: ClusterState, resource: ResourceInstance): ReadonlySet<ResourceInstance> {
   const found = new Set([resource]);
   // Iterating over a `Set` also visits entries added during the loop, so this is a breadth-first search.
   for (const each of found) {

@@ -49,6 +49,7 @@ export interface FailedOperation {
 /** The working state of one scheduler run: the unpacked input and all decisions. */
 export class ClusterState {
   readonly input: ClusterInformation;
+  readonly avoidsNeedlessStops: boolean;
   readonly options: ClusterOptions;
   /** The current time in epoch seconds. */
   readonly nowSeconds: number;
@@ -104,6 +105,8 @@ export class ClusterState {
   }[] = [];
   /** The instances that are to be stopped without regard to the resource's other instance. They count as inactive. */
   readonly strays: { readonly resource: ResourceInstance; readonly node: NodeInstance }[] = [];
+  /** What each instance that needs capacity starts after. It is filled only if providers are protected. */
+  readonly orderedProviders = new Map<ResourceInstance, readonly ResourceInstance[]>();
   /** The fencings for failed stops that the input does not list yet. */
   readonly newStopFencings: Required<StopFencing>[] = [];
   /** Recorded operations whose comparison with the configuration is deferred until after assignment. */
@@ -137,6 +140,7 @@ export class ClusterState {
     pacemakerCompatible?: boolean | undefined;
   }) {
     this.input = init.input;
+    this.avoidsNeedlessStops = init.input.avoidsNeedlessStops === true && init.pacemakerCompatible !== true;
     this.options = init.options;
     this.nowSeconds = init.nowSeconds;
     this.quorate = init.quorate;
