@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ControlClient } from '../../packages/libraries/client/src/index.ts';
-import { pauseMember, resumeMember } from '../../packages/programs/lab/src/dev-faults.ts';
+import { pauseNode, resumeNode } from '../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../harness/paths.ts';
 import { until } from '../harness/timing.ts';
@@ -132,7 +132,7 @@ describe.skipIf(reason !== undefined)(
 
     it('keeps the outage on the timeline without quorum, also after a reload', SLOW, async () => {
       const timeline = page.getByRole('region', { name: 'Timeline' });
-      pauseMember(cluster.record, third);
+      pauseNode(cluster.record, third);
       try {
         await timeline.getByText('the current downtime is unknown').waitFor();
         await page.reload();
@@ -143,7 +143,7 @@ describe.skipIf(reason !== undefined)(
           expect.stringMatching(/^If /),
         );
       } finally {
-        resumeMember(cluster.record, third);
+        resumeNode(cluster.record, third);
       }
       await until('the quorum', STEP_MS, async () => (await status()).leader !== null);
     });

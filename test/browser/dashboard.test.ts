@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ControlClient } from '../../packages/libraries/client/src/index.ts';
-import { killMember } from '../../packages/programs/lab/src/dev-faults.ts';
+import { killNode } from '../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../harness/paths.ts';
 import { scaled, until } from '../harness/timing.ts';
@@ -233,7 +233,7 @@ describe.skipIf(reason !== undefined)(
     );
 
     it('shows at once that a node was killed', SLOW, async () => {
-      await killMember(cluster.record, 'n3');
+      await killNode(cluster.record, 'n3');
       await page.getByRole('region', { name: 'Problems' }).getByText(/^n3 /).first().waitFor();
       await page.getByRole('button', { name: /^n3 (fenced|lost|offline)/ }).waitFor();
       // The fence agent would kill a daemon that started before the fencing has finished.
@@ -275,7 +275,7 @@ describe.skipIf(reason !== undefined)(
     it('switches to another node when the node that serves it is lost', SLOW, async () => {
       await page.getByText('live from n1').waitFor();
       await page.getByRole('button', { name: /^n3 online/ }).waitFor();
-      await killMember(cluster.record, 'n1');
+      await killNode(cluster.record, 'n1');
       await page.getByText(/live from n[23]/).waitFor();
     });
 

@@ -3,7 +3,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { ControlClient } from '../../packages/libraries/client/src/index.ts';
-import { killMember } from '../../packages/programs/lab/src/dev-faults.ts';
+import { killNode } from '../../packages/programs/lab/src/dev-faults.ts';
 import { startLoopbackCluster } from '../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../harness/paths.ts';
 import { pause, until } from '../harness/timing.ts';
@@ -23,7 +23,7 @@ try {
   const socket = members.find(({ name }) => name !== victim)?.socket ?? '';
   // Let the cluster become idle, so that the history shows the failover as an incident of its own.
   await pause(IDLE_MS);
-  killMember(cluster.record, victim);
+  killNode(cluster.record, victim);
   await until('the failover', TIMEOUT_MS, async () => ((await webNode(socket)) ?? victim) !== victim);
   await until('the end of the incident', TIMEOUT_MS, async () => {
     const { nodes, incidents } = await new ControlClient({ socketPath: socket }).status();

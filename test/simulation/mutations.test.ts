@@ -18,14 +18,14 @@ import { PosixLocks } from '../../packages/core/dlm/src/posix-locks.ts';
 import { FenceScheduler } from '../../packages/core/fencing/src/fence-scheduler.ts';
 import { RollbackDetector } from '../../packages/core/node/src/incarnations/rollback-detector.ts';
 import { LeaderPlacement } from '../../packages/core/node/src/leader/leader-placement.ts';
-import { Flapping } from '../../packages/core/node/src/leader/members/flapping.ts';
+import { Flapping } from '../../packages/core/node/src/leader/nodes/flapping.ts';
 import { MigrationTargets } from '../../packages/core/node/src/leader/ownership/migration-targets.ts';
 import { OwnershipTracker } from '../../packages/core/node/src/leader/ownership/ownership-tracker.ts';
 import { StagedChangeExpiry } from '../../packages/core/node/src/leader/staged-change-expiry.ts';
-import { FenceExecutor } from '../../packages/core/node/src/member/fence-executor.ts';
-import { LocalMember } from '../../packages/core/node/src/member/local-member.ts';
-import { QuorumLoss } from '../../packages/core/node/src/member/quorum-loss.ts';
-import { WatchdogController } from '../../packages/core/node/src/member/watchdog-controller.ts';
+import { FenceExecutor } from '../../packages/core/node/src/local/fence-executor.ts';
+import { LocalNode } from '../../packages/core/node/src/local/local-node.ts';
+import { QuorumLoss } from '../../packages/core/node/src/local/quorum-loss.ts';
+import { WatchdogController } from '../../packages/core/node/src/local/watchdog-controller.ts';
 import { CommandGuard } from '../../packages/core/operations/src/command-guard.ts';
 import { CommandIntake } from '../../packages/core/operations/src/command-intake.ts';
 import { MonitorScheduler } from '../../packages/core/operations/src/monitor-scheduler.ts';
@@ -112,7 +112,7 @@ describe('the checkers catch a node that breaks a rule', () => {
 
   it('rule 6 alone: one of two voters counts as caught up after a restart', () => {
     expect(pauseLeaderWithStalePeer(1)).toEqual({ findings: [], hasFenced: false });
-    replace(LocalMember.prototype, 'startsRefused', function (this: LocalMember, nowMs) {
+    replace(LocalNode.prototype, 'startsRefused', function (this: LocalNode, nowMs) {
       return this.lease.holds(nowMs) ? null : 'the lease of this node has expired';
     });
     // An incarnation that has not caught up fences its peer and continues alone with a stale voter list.
@@ -126,10 +126,10 @@ describe('the checkers catch a node that breaks a rule', () => {
     const findings = () => [1, 2, 3].flatMap(commandsForEarlierIncarnation);
     expect(findings()).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
-    replace(LocalMember.prototype, 'startsRefused', () => null);
+    replace(LocalNode.prototype, 'startsRefused', () => null);
     // The node still refuses a start for which its own log has no grant.
     expect(findings()).toEqual([]);
-    replace(LocalMember.prototype, 'notGranted', () => null);
+    replace(LocalNode.prototype, 'notGranted', () => null);
     expect(findings()).toContain('S9-zero-authority');
   });
 
@@ -137,7 +137,7 @@ describe('the checkers catch a node that breaks a rule', () => {
     expect(overtakenCommands(1)).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
     expect(overtakenCommands(1)).toEqual([]);
-    replace(LocalMember.prototype, 'notGranted', () => null);
+    replace(LocalNode.prototype, 'notGranted', () => null);
     // For a command that it has already executed, the node would only repeat its response.
     expect(overtakenCommands(1)).toEqual([]);
     replace(CommandIntake.prototype, 'knownResult', () => undefined);

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, killMember, pauseMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, killNode, pauseNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { run } from '../../harness/run-command.ts';
@@ -105,7 +105,7 @@ describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes"
 
   async function loseSecondary(beforeFencing: string): Promise<void> {
     write('fence/before', beforeFencing);
-    killMember(cluster.record, 'n2');
+    killNode(cluster.record, 'n2');
     await until('the tie', 20_000, async () => (await status()).leader === null);
   }
 
@@ -142,7 +142,7 @@ describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes"
   // A stopped process keeps its sockets open and sends nothing, like a host that has lost power.
   test('waits for fencing if DRBD notices the loss of the secondary first', async () => {
     await resynchronize();
-    pauseMember(cluster.record, 'n2');
+    pauseNode(cluster.record, 'n2');
     await expectExit(call('fence'), 7);
     expect(await hasConstraint()).toBe(true);
   });

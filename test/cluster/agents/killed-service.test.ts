@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../../packages/programs/lab/src/load-configuration.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
@@ -49,7 +49,7 @@ describe('a service whose process is killed', () => {
     await recovered();
     const { node } = processOf(cluster, 'sleeper')!;
     const before = cluster.supervisor.pidOf(node);
-    killMember(cluster.record, node);
+    killNode(cluster.record, node);
     await until('the daemon again', 30_000, () => cluster.supervisor.pidOf(node) !== before);
     await until('the service under its care', 60_000, async () => {
       const { nodes, resources } = await client().status({ timeoutMs: 1000 });

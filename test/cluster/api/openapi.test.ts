@@ -9,7 +9,7 @@ import { ConfigurationDraft, readStatements } from '@holdfast/formats';
 import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { CONTROL_PATHS, type ControlApi, type RequestOf } from '@holdfast/protocol';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { killMembers } from '../../../packages/programs/lab/src/dev-supervisor.ts';
+import { killNodes } from '../../../packages/programs/lab/src/dev-supervisor.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
@@ -112,13 +112,18 @@ describe('docs/openapi.json against real daemons', () => {
   });
 
   test('dashboard tokens and the CA', async () => {
-    const { id, token } = await n1.addPageToken({ name: 'alice', roles: ['viewer'], validMs: 60_000 });
-    await until('the token', 10_000, async () => (await n1.pageTokens()).length > 0);
-    await new ControlClient({ socketPath: n1.socketPath, token }).pageVisitor();
-    await n1.revokePageToken(id);
-    await n1.pageAuthority({ certificate: 'c', key: 'k', names: ['n1'], signsUntilMs: Date.now() + 60_000 });
-    await until('the CA', 10_000, async () => (await n1.pageAuthorityReport()) !== null);
-    await n1.endPageAuthority();
+    const { id, token } = await n1.addDashboardToken({ name: 'alice', roles: ['viewer'], validMs: 60_000 });
+    await until('the token', 10_000, async () => (await n1.dashboardTokens()).length > 0);
+    await new ControlClient({ socketPath: n1.socketPath, token }).dashboardVisitor();
+    await n1.revokeDashboardToken(id);
+    await n1.dashboardAuthority({
+      certificate: 'c',
+      key: 'k',
+      names: ['n1'],
+      signsUntilMs: Date.now() + 60_000,
+    });
+    await until('the CA', 10_000, async () => (await n1.dashboardAuthorityReport()) !== null);
+    await n1.endDashboardAuthority();
   });
 
   test('queries, after a failure', async () => {
@@ -169,7 +174,7 @@ describe('docs/openapi.json against real daemons', () => {
     const { id } = await until('an incident', 30_000, async () => (await n1.status()).incidents?.[0]);
     await n1.acknowledgeIncident(id);
     await until('the removal', 20_000, async () => (await n1.removeMember('n3')).state === 'removed');
-    killMembers([cluster.record.members[1]!]);
+    killNodes([cluster.record.members[1]!]);
     await until('the loss of quorum', 20_000, async () => !(await n1.status()).quorate);
     await n1.state();
     await until('the recovery', 20_000, () =>
@@ -180,7 +185,7 @@ describe('docs/openapi.json against real daemons', () => {
 
   test('a new cluster', async () => {
     const members = cluster.record.members.slice(0, 2);
-    killMembers(members);
+    killNodes(members);
     await until('the exit', 10_000, () => members.every(({ name }) => !cluster.supervisor.pidOf(name)));
     for (const member of members) {
       rmSync(join(member.directory, 'state'), { recursive: true });

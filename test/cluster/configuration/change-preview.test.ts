@@ -4,7 +4,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import type { DevNode } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
 import { waitForStatus } from '../../../packages/libraries/admin/src/status/wait-for-status.ts';
 import { ConfigureDelete } from '../../../packages/programs/cli/src/commands/configure/delete.ts';
 import { Configure } from '../../../packages/programs/cli/src/commands/configure/index.ts';
@@ -21,7 +21,7 @@ import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopba
 /** Tests the validation and the preview that the command line shows before it changes a running cluster. */
 describe('changes to a running cluster', () => {
   let cluster: LoopbackCluster;
-  let member: DevMember;
+  let member: DevNode;
   let directory = '';
 
   beforeAll(async () => {

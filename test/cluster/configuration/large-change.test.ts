@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import type { ConfigurationChange, HoldfastError } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import type { DevNode } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
@@ -31,7 +31,7 @@ const ALARMS: ReadonlySet<string> = new Set([
   'message-refused',
 ]);
 
-function logOf(member: DevMember): LogRecord[] {
+function logOf(member: DevNode): LogRecord[] {
   // Skip the last line, which may be incomplete.
   const lines = readFileSync(member.logFile, 'utf8').split('\n').slice(0, -1);
   return lines.map((line) => JSON.parse(line) as LogRecord);
@@ -43,7 +43,7 @@ function change(resources: number, description: string): { readonly change: Conf
 
 describe('a configuration with thousands of resources', () => {
   let cluster: LoopbackCluster;
-  let members: readonly DevMember[];
+  let members: readonly DevNode[];
 
   beforeAll(async () => {
     const settings = { detectionTimeoutMs: DETECTION_MS, logLevel: 'debug' };
@@ -53,14 +53,14 @@ describe('a configuration with thousands of resources', () => {
   afterAll(() => cluster?.close());
 
   /** Returns the three nodes, with the leader first. */
-  async function byRole(): Promise<readonly [DevMember, DevMember, DevMember]> {
+  async function byRole(): Promise<readonly [DevNode, DevNode, DevNode]> {
     const { leader } = await clientOf(members[0]!).status({ timeoutMs: 30_000 });
     const others = members.filter(({ name }) => name !== leader);
     return [members.find(({ name }) => name === leader)!, others[0]!, others[1]!];
   }
 
   /** Makes a change, checks that no node is suspected, and returns each node's longest event loop stall. */
-  async function changeQuietly(via: DevMember, resources: number, description: string): Promise<number[]> {
+  async function changeQuietly(via: DevNode, resources: number, description: string): Promise<number[]> {
     const before = members.map((member) => logOf(member).length);
     await clientOf(via).change(change(resources, description), { timeoutMs: 60_000 });
     await pause(2 * DETECTION_MS);

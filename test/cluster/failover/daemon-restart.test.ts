@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, failResource, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, failResource, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { pause, until } from '../../harness/timing.ts';
@@ -51,7 +51,7 @@ describe('a daemon that is killed and restarts before its node is declared lost'
     });
     const before = cluster.supervisor.pidOf(home);
     await pause(1000);
-    killMember(cluster.record, home);
+    killNode(cluster.record, home);
     await until('the daemon again', 30_000, () => {
       const pid = cluster.supervisor.pidOf(home);
       return pid !== undefined && pid !== before;

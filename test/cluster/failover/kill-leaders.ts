@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/protocol';
-import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import type { DevNode } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
 import type { DevCluster } from '../../../packages/programs/lab/src/dev-cluster.ts';
-import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { until } from '../../harness/timing.ts';
 
 /** The results of repeatedly killing the leader of one cluster. */
@@ -58,7 +58,7 @@ export async function killLeaders(
     const survivors = record.members.filter(({ name }) => name !== status.leader);
     const before = survivors.map(servicePid);
     const killedAt = Date.now();
-    killMember(record, status.leader ?? '');
+    killNode(record, status.leader ?? '');
     const after = async (what: string, events: readonly string[]) =>
       (await until(what, 60_000, () => firstRecord(survivors, events, killedAt))) - killedAt;
     const decided = await after('a new leader', ['member-lost', 'member-admitted']);
@@ -75,7 +75,7 @@ export async function killLeaders(
 }
 
 /** Returns the status once every node is online and each service runs on its preferred node. */
-async function settledStatus(members: readonly DevMember[]): Promise<StatusReport | undefined> {
+async function settledStatus(members: readonly DevNode[]): Promise<StatusReport | undefined> {
   for (const member of members) {
     const status = await clientOf(member)
       .status({ timeoutMs: 5000 })
@@ -93,13 +93,13 @@ async function settledStatus(members: readonly DevMember[]): Promise<StatusRepor
   return undefined;
 }
 
-function servicePid({ name, agentsDirectory }: DevMember): string {
+function servicePid({ name, agentsDirectory }: DevNode): string {
   return readFileSync(join(agentsDirectory, `service-s-${name}.pid`), 'utf8').split('\n')[0] ?? '';
 }
 
 /** Returns when a survivor first logged one of these events, which only leaders log. Epoch milliseconds. */
 function firstRecord(
-  survivors: readonly DevMember[],
+  survivors: readonly DevNode[],
   events: readonly string[],
   sinceMs: number,
 ): number | undefined {

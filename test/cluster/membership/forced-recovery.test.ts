@@ -5,7 +5,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HoldfastError } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import type { DevNode } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
 import { signalProcess } from '../../../packages/libraries/admin/src/dev-cluster/marked-processes.ts';
 import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
@@ -16,7 +16,7 @@ const REASON = 'the other two burned';
 const EXIT_DATA = 65;
 
 /** Runs the `holdfast` command line against a node. */
-function holdfast(member: DevMember, ...words: string[]) {
+function holdfast(member: DevNode, ...words: string[]) {
   const program = join(ROOT, 'packages/cli/dist/bundle/holdfast.mjs');
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
@@ -26,7 +26,7 @@ function holdfast(member: DevMember, ...words: string[]) {
   return { status, stdout, stderr };
 }
 
-async function write(member: DevMember, id: string): Promise<unknown> {
+async function write(member: DevNode, id: string): Promise<unknown> {
   const pairs = [{ id: `${id}-value`, name: 'stonith-watchdog-timeout', value: '0' }];
   const entity = { kind: 'options', value: { id, rules: [], pairs } } as const;
   const change = { operations: [{ kind: 'put', entity }] } as const;
@@ -41,22 +41,22 @@ const codeOf = (call: Promise<unknown>) =>
 
 describe('two of three nodes are lost permanently (rule 10)', () => {
   let cluster: LoopbackCluster;
-  let n1: DevMember;
-  let n2: DevMember;
-  let n3: DevMember;
+  let n1: DevNode;
+  let n2: DevNode;
+  let n3: DevNode;
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ restartDelayMs: 3_600_000 });
-    [n1, n2, n3] = cluster.record.members as [DevMember, DevMember, DevMember];
+    [n1, n2, n3] = cluster.record.members as [DevNode, DevNode, DevNode];
   });
   afterAll(() => cluster?.close());
 
   const recovery = () => ({ survivor: 'n1', operator: 'ann', reason: REASON });
-  const lose = (member: DevMember) => {
+  const lose = (member: DevNode) => {
     const pid = cluster.supervisor.pidOf(member.name);
     if (pid !== undefined) signalProcess(pid, 'SIGKILL');
   };
-  const fatalsOf = (member: DevMember) =>
+  const fatalsOf = (member: DevNode) =>
     readFileSync(member.logFile, 'utf8')
       .split('\n')
       .filter((line) => line.includes('"daemon-failed"'))

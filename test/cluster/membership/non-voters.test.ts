@@ -8,7 +8,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { freePort } from '../../../packages/programs/lab/src/free-address.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
@@ -106,7 +106,7 @@ describe('a cluster with many non-voters', () => {
     await new Promise<void>((resolve) => receiver.listen(port, '127.0.0.1', resolve));
     await configure(`property incident-delay=1s\nalert hook webhook to http://127.0.0.1:${port}/`);
     cluster.supervisor.stopRestarting();
-    for (const at of [-1, -2]) killMember(cluster.record, member(at).name);
+    for (const at of [-1, -2]) killNode(cluster.record, member(at).name);
     await onAll('the incident everywhere', nonVoters(), (status) => /"incidents":.*"NO_QUORUM"/.test(status));
     await until('the alert', 30_000, async () => posted.some((each) => each.includes('NO_QUORUM')));
     await pause(3000);
@@ -114,7 +114,7 @@ describe('a cluster with many non-voters', () => {
   });
 
   test('a non-voter refuses a forced recovery while other non-voters run', async () => {
-    killMember(cluster.record, member(-3).name);
+    killNode(cluster.record, member(-3).name);
     await until('the loss of the last voter', 30_000, async () =>
       (await clientOf(member(0)).status()).nodes.every(({ links }) => links.every(({ up }) => !up)),
     );

@@ -3,15 +3,15 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
-import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import type { DevNode } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import { clientOf, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, scaled, until } from '../../harness/timing.ts';
 
 describe('a node whose store is restored from a backup (rule 16)', () => {
   let cluster: LoopbackCluster;
-  let n1: DevMember;
-  let n3: DevMember;
+  let n1: DevNode;
+  let n3: DevNode;
 
   beforeAll(async () => {
     // The test restarts the daemon itself, after it has replaced the files.
@@ -44,7 +44,7 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
 
   test('exits at every start, and the other nodes report why and continue without its vote', async () => {
     await until('the member', 30_000, () => isOnline(1));
-    killMember(cluster.record, 'n3');
+    killNode(cluster.record, 'n3');
     await until('its end', 10_000, () => !isUp());
     cpSync(state(), backup(), { recursive: true });
     cluster.supervisor.start(n3);
@@ -52,7 +52,7 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
     for (let count = 0; count < 5; count++) await write(`w${count}`);
     // Within two seconds the other nodes have persisted what this node has acknowledged.
     await pause(4000);
-    killMember(cluster.record, 'n3');
+    killNode(cluster.record, 'n3');
     await until('its end', 10_000, () => !isUp());
     rmSync(state(), { recursive: true, force: true });
     cpSync(backup(), state(), { recursive: true });

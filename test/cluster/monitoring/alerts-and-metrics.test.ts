@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { freePort } from '../../../packages/programs/lab/src/free-address.ts';
 import { OWN_PORT } from '../../harness/loopback/loopback-addresses.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
@@ -100,7 +100,7 @@ describe('alerts and metrics when a node is killed', () => {
     const status = await settled();
     const home = status.resources.find(({ id }) => id === 'web')!.nodes[0]!;
     const others = cluster.record.members.flatMap(({ name }, index) => (name === home ? [] : [index]));
-    killMember(cluster.record, home);
+    killNode(cluster.record, home);
     await until('the service elsewhere', 60_000, async () => {
       const now = await clientOf(cluster.record.members[others[0]!]!).status();
       const web = now.resources.find(({ id }) => id === 'web');
@@ -200,14 +200,14 @@ describe('alerts and metrics when a node is killed', () => {
         (node) => node.name === name && node.state === 'online' && node.incarnation > incarnations.get(name)!,
       );
     };
-    killMember(cluster.record, victim);
+    killNode(cluster.record, victim);
     await until('the first attempt', 60_000, () => lines().some((line) => line[2] === victim));
     const [sender, id] = lines().find((line) => line[2] === victim)!;
     expect(sender).toBe(leader);
     const other = cluster.record.members.findIndex(({ name }) => name !== leader && name !== victim);
     await until('its return', 60_000, () => isBack(victim, other));
     rmSync(hang);
-    killMember(cluster.record, leader!);
+    killNode(cluster.record, leader!);
     await until('the second', 60_000, () => lines().some((line) => line[1] === id && line[0] !== leader));
     await until('the return of the leader', 60_000, () => isBack(leader!, other));
   });

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { HOLDFAST, ROOT } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
@@ -66,7 +66,7 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     return (await promisify(execFile)(HOLDFAST, args, { env })).stdout;
   };
   const powerOff = (name: string) => {
-    killMember(cluster.record, name);
+    killNode(cluster.record, name);
     for (const id of ['vip', 'app']) rmSync(join(folder, `${id}@${name}`), { force: true });
   };
   const settled = () =>

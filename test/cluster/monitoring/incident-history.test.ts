@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
-import { clientOf, failResource, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, failResource, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { runDev } from '../../../packages/programs/lab/src/run-dev.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { HOLDFAST } from '../../harness/paths.ts';
@@ -106,7 +106,7 @@ test('the history shows five faults with cause and effect, even after a node was
   await awaitStatus('the failure', ({ failures }) => failures.some(({ resource }) => resource === 'web'));
   const whole = await awaitSettled();
   // 2. A node that runs a service dies.
-  killMember(record, 'n2');
+  killNode(record, 'n2');
   await awaitStatus('the next life of n2', isReplaced('n2', whole));
   // 3. The leader is partitioned.
   const before = await awaitSettled();
@@ -170,7 +170,7 @@ test('the history shows five faults with cause and effect, even after a node was
 async function replace(name: string, by: string): Promise<void> {
   const member = findMember(cluster.record, name);
   const pid = cluster.supervisor.pidOf(name);
-  killMember(cluster.record, name);
+  killNode(cluster.record, name);
   // A daemon that is still running would write new files into the directory while it is being removed.
   await until('the end of the old machine', 30_000, () => cluster.supervisor.pidOf(name) !== pid);
   rmSync(join(member.directory, 'state'), { recursive: true, force: true });

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { pauseMember, resumeMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { pauseNode, resumeNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { NO_TOLERANCE, pause } from '../../harness/timing.ts';
 
@@ -20,10 +20,10 @@ test('cluster timing gives a running cluster a tolerance and another detection t
 
   const changed = await n2.holdfast('cluster timing --tolerance 1min --detection-timeout 1.5s');
   expect(changed).toBe('tolerance: 1min\ndetection timeout: 1500ms\n');
-  pauseMember(cluster.record, 'n3');
+  pauseNode(cluster.record, 'n3');
   await pause(3000);
   const { nodes, fencing, timing } = JSON.parse(await n1.holdfast('status --json || true'));
-  resumeMember(cluster.record, 'n3');
+  resumeNode(cluster.record, 'n3');
   expect(timing).toEqual({ toleranceMs: 60_000, detectionMs: 1500, isOverridden: true });
   expect([nodes[2].state, fencing.pending, fencing.history]).toEqual(['unknown', [], []]);
 }, 60_000);

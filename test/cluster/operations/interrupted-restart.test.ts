@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Configure } from '../../../packages/programs/cli/src/commands/configure/index.ts';
 import { runAt } from '../../../packages/programs/cli/test/run-command.ts';
-import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { HOLDFAST } from '../../harness/paths.ts';
 import { until } from '../../harness/timing.ts';
@@ -73,7 +73,7 @@ test('the cluster completes a restart whose command was killed', async () => {
 test('a restart completes when the leader and the connection are lost midway', async () => {
   const { leader } = await slow();
   const child = await startRestart(cluster.record.members.find(({ name }) => name === leader));
-  killMember(cluster.record, leader!);
+  killNode(cluster.record, leader!);
   const [code] = await once(child, 'close');
   expect(code).not.toBe(null);
   await until('the service again', 90_000, runs);

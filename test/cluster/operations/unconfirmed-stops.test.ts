@@ -9,7 +9,7 @@ import { NodeMaintenance } from '../../../packages/programs/cli/src/commands/nod
 import { ResourceStop } from '../../../packages/programs/cli/src/commands/resource/stop.ts';
 import { Ticket } from '../../../packages/programs/cli/src/commands/ticket.ts';
 import { type Runnable, runAt } from '../../../packages/programs/cli/test/run-command.ts';
-import { clientOf, killMember } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { clientOf, killNode } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { until } from '../../harness/timing.ts';
 
@@ -98,7 +98,7 @@ test('cluster stop --wait succeeds once the daemon has left', async () => {
 
 test.each(['--all', '--wait=1min'])('cluster stop %s fails if the local daemon is killed', async (flag) => {
   const { outcome, finish } = await beginSlowStop(flag);
-  killMember(cluster.record, 'n1');
+  killNode(cluster.record, 'n1');
   expect(await outcome).toMatchObject({ code: 1, err: expect.stringContaining('without confirming') });
   finish();
 });

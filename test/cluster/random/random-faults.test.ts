@@ -6,9 +6,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   clientOf,
   failResource,
-  killMember,
-  pauseMember,
-  resumeMember,
+  killNode,
+  pauseNode,
+  resumeNode,
 } from '../../../packages/programs/lab/src/dev-faults.ts';
 import {
   findOverlappingInstances,
@@ -63,11 +63,11 @@ describe('random faults', () => {
       const { record } = cluster;
       const trail: string[] = [];
       const faults: Readonly<Record<string, (name: string) => unknown>> = {
-        kill: (name) => killMember(record, name),
+        kill: (name) => killNode(record, name),
         pause: async (name) => {
-          pauseMember(record, name);
+          pauseNode(record, name);
           await pause(500 + random() * 4_000);
-          resumeMember(record, name);
+          resumeNode(record, name);
         },
         cut: async (name) => {
           await cluster.cut(cluster.machine(name));

@@ -8,7 +8,7 @@ import type { TransportPeer } from '@holdfast/ports';
 import { encodeEnvelope } from '@holdfast/protocol';
 import { generateIdentity, type Identity, Libp2pTransport, loadIdentity } from '@holdfast/transport';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { DevMember } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
+import type { DevNode } from '../../../packages/libraries/admin/src/dev-cluster/dev-layout.ts';
 import { clientOf } from '../../../packages/programs/lab/src/dev-faults.ts';
 import { type LoopbackCluster, startLoopbackCluster } from '../../harness/loopback/loopback-cluster.ts';
 import { pause, until } from '../../harness/timing.ts';
@@ -18,8 +18,8 @@ const noRequests = { onRequest: () => Promise.reject(new Error('answers nothing'
 
 describe('a node rejects hostile input', () => {
   let cluster: LoopbackCluster;
-  let target: DevMember;
-  let stolen: DevMember;
+  let target: DevNode;
+  let stolen: DevNode;
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ restartDelayMs: 600_000 });
@@ -28,7 +28,7 @@ describe('a node rejects hostile input', () => {
   });
   afterAll(() => cluster?.close());
 
-  const logOf = (member: DevMember): string => readFileSync(member.logFile, 'utf8');
+  const logOf = (member: DevNode): string => readFileSync(member.logFile, 'utf8');
   const residentKiB = (pid: number): number =>
     Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
 

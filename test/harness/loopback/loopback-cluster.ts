@@ -1,21 +1,21 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { DevMember } from '@holdfast/admin';
+import type { DevNode } from '@holdfast/admin';
 import {
   type DevCluster,
   type DevClusterOptions,
   startDevCluster,
 } from '../../../packages/programs/lab/src/dev-cluster.ts';
-import { cutMember, healMember } from '../../../packages/programs/lab/src/dev-faults.ts';
-import { killMembers } from '../../../packages/programs/lab/src/dev-supervisor.ts';
+import { cutNode, healNode } from '../../../packages/programs/lab/src/dev-faults.ts';
+import { killNodes } from '../../../packages/programs/lab/src/dev-supervisor.ts';
 import { HOLDFAST, ROOT } from '../paths.ts';
 import { run, spawnInteractive } from '../run-command.ts';
 import { type HoldfastNode, nodeNamed, type TestCluster } from '../test-cluster.ts';
 import { until, withTiming } from '../timing.ts';
 import { OWN_PORT } from './loopback-addresses.ts';
 
-type LoopbackNode = DevMember & HoldfastNode;
+type LoopbackNode = DevNode & HoldfastNode;
 
 /** A cluster of real daemons on loopback addresses. A node consists of the processes that carry its marker. */
 export interface LoopbackCluster extends TestCluster<LoopbackNode>, Omit<DevCluster, 'stop'> {
@@ -47,15 +47,15 @@ export async function startLoopbackCluster(
     machine: (name) => nodeNamed(machines, name),
     async powerOff(node) {
       writeFileSync(node.powerFile, 'off');
-      killMembers([node]);
+      killNodes([node]);
       await until(`the power-off of ${node.name}`, 10_000, () => supervisor.pidOf(node.name) === undefined);
     },
     async boot(node) {
       rmSync(node.powerFile, { force: true });
       supervisor.start(node);
     },
-    cut: ({ name }) => cutMember(record, name),
-    heal: ({ name }) => healMember(record, name),
+    cut: ({ name }) => cutNode(record, name),
+    heal: ({ name }) => healNode(record, name),
     spawnClient: (command, ...args) => spawnInteractive(command, args),
     async close() {
       await stop();
@@ -64,7 +64,7 @@ export async function startLoopbackCluster(
   };
 }
 
-function nodeOf(member: DevMember): LoopbackNode {
+function nodeOf(member: DevNode): LoopbackNode {
   const exec = (...argv: string[]) => run('env', [`HOLDFAST_SOCKET=${member.socket}`, ...argv], 120_000);
   return { ...member, exec, holdfast: (command) => exec('sh', '-c', `"$0" ${command}`, HOLDFAST) };
 }

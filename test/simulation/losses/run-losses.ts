@@ -6,7 +6,7 @@
  * Exits with 1 if a forecast was wrong.
  */
 import { parseArgs } from 'node:util';
-import { loseEachMember } from './lose-each-member.ts';
+import { loseEachNode } from './lose-each-node.ts';
 
 const { values } = parseArgs({
   options: {
@@ -30,7 +30,7 @@ let tried = 0;
 const kinds: Record<string, number> = {};
 let wrong = 0;
 for (let seed = first; seed < first + Number(values.count); seed++) {
-  const { losses, findings, story } = loseEachMember(seed, Number(values.story));
+  const { losses, findings, story } = loseEachNode(seed, Number(values.story));
   for (const line of story) console.log(line);
   for (const finding of findings) console.log(`seed ${seed}: ${finding}`);
   for (const { forecast, asked, outcome, unproven } of losses) {

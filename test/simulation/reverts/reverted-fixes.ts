@@ -14,7 +14,7 @@ const WITNESS = 'core/node/src/authority/witness-protocol.ts';
 const AUTONOMY = 'core/node/src/authority/autonomy.ts';
 const EXECUTOR = 'core/operations/src/operation-executor.ts';
 const FACTS = 'shared/model/src/configuration/configuration-facts.ts';
-const QUORUM_LOSS = 'core/node/src/member/quorum-loss.ts';
+const QUORUM_LOSS = 'core/node/src/local/quorum-loss.ts';
 const WATCHDOG_FENCING = 'core/node/src/leader/fencing/watchdog-fencing.ts';
 export const NO_CLONE_LIMITS = expression(FACTS, 'unique ? 1 : max', 'unique ? 1 : Infinity');
 /** The policy engine waits for what a lost node owns, so a wrong limit alone starts nothing too early. */
@@ -201,7 +201,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       { file: QUORUM_LOSS, original: 'stopsAll ||', replacement: '(REVERTED ? hasLostTicket : stopsAll) ||' },
       expression(
-        'core/node/src/member/local-member.ts',
+        'core/node/src/local/local-node.ts',
         'this.operations.slots.possiblyActive()',
         'this.operations.slots.possiblyActive().filter((id) => this.#context.replica.facts.isExclusive(id))',
       ),
@@ -221,7 +221,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'watchdog-election': {
     patches: [
-      expression('core/node/src/member/watchdog-controller.ts', 'this.#promisedMs - this.#armedMs', '0'),
+      expression('core/node/src/local/watchdog-controller.ts', 'this.#promisedMs - this.#armedMs', '0'),
     ],
     finding: /^L6-reset-cause: the watchdog .* healthy/,
     seed: 4,
@@ -235,7 +235,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
       // The lengthened watchdog timeout also covers a longer lease.
       expression(
-        'core/node/src/member/watchdog-controller.ts',
+        'core/node/src/local/watchdog-controller.ts',
         'Math.max(timing.detectionMs, ...others)',
         '0',
       ),
@@ -278,7 +278,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'stop-all-late-daemon': {
     patches: [
       {
-        file: 'core/node/src/leader/members/admissions.ts',
+        file: 'core/node/src/leader/nodes/admissions.ts',
         original: 'if (this.#isStoppingAll)',
         replacement: 'if (!REVERTED && this.#isStoppingAll)',
       },

@@ -10,10 +10,10 @@ export interface ScriptedFix {
   readonly test: string;
 }
 
-const ADMISSIONS = 'core/node/src/leader/members/admissions.ts';
+const ADMISSIONS = 'core/node/src/leader/nodes/admissions.ts';
 const DISPATCHER = 'core/node/src/leader/ownership/action-dispatcher.ts';
 const OWNERSHIP = 'core/node/src/leader/ownership/ownership-tracker.ts';
-const LOCAL_MEMBER = 'core/node/src/member/local-member.ts';
+const LOCAL_MEMBER = 'core/node/src/local/local-node.ts';
 
 export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
   'refused-advice': {
@@ -41,7 +41,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
   'maintenance-watchdog': {
     patches: [
       expression('core/node/src/shutdown-controller.ts', 'this.#member.releaseWatchdog()', 'undefined'),
-      expression('core/node/src/member/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
+      expression('core/node/src/local/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
     ],
     file: 'core/node/test/authority/rule-21-maintenance.test.ts',
     test: 'leaves the host and its service running under resource maintenance',
@@ -54,7 +54,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
         'true',
       ),
       expression(
-        'core/node/src/leader/members/admissions.ts',
+        'core/node/src/leader/nodes/admissions.ts',
         'this.departures.releaseIfExited(record)',
         'false',
       ),
@@ -91,12 +91,12 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
   },
   'hello-of-previous-host': {
     patches: [expression(ADMISSIONS, 'received.peerId !== record.peerId', 'false')],
-    file: 'core/cluster-state/test/replicated/member-list-entries.test.ts',
+    file: 'core/cluster-state/test/replicated/node-list-entries.test.ts',
     test: 'a hello from the previous host of a name',
   },
   'start-gate': {
     patches: [expression(DISPATCHER, 'rivals.length === 0', 'true')],
-    file: 'core/node/test/member/refused-start.test.ts',
+    file: 'core/node/test/local/refused-start.test.ts',
     test: 'does not block other starts',
   },
   'grant-being-released': {
@@ -108,7 +108,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
           'if (!REVERTED && this.#releasing.has(ownershipRecordName(ownershipRecord))) return false;',
       },
     ],
-    file: 'core/node/test/member/refused-start.test.ts',
+    file: 'core/node/test/local/refused-start.test.ts',
     test: 'does not rely on the grant that is being released',
   },
   'stale-migration-record': {
@@ -185,7 +185,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
   'damped-successor': {
     patches: [
       expression(
-        'core/node/src/leader/members/departures.ts',
+        'core/node/src/leader/nodes/departures.ts',
         'isFollowing(this.#context, voter.name)',
         'false',
       ),
@@ -240,7 +240,7 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
   'election-of-absent-node': {
     patches: [
       expression(
-        'core/node/src/member/watchdog-controller.ts',
+        'core/node/src/local/watchdog-controller.ts',
         '[...replica.state.members.values()]',
         "[...replica.state.members.values()].filter(({ status }) => status !== 'fenced')",
       ),

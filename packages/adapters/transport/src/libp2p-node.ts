@@ -11,8 +11,8 @@ import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import type { MemberGossip } from './member-gossip.ts';
 import { muxerFactory } from './muxer.ts';
+import type { NodeGossip } from './node-gossip.ts';
 import { noiseCrypto } from './noise-crypto.ts';
 import type { TransportOptions, TransportTiming } from './transport-options.ts';
 import { withWholeWrites } from './write-batching.ts';
@@ -52,7 +52,7 @@ export interface Libp2pNode {
 /** Creates a libp2p node with automatic dialing and monitoring disabled, as this package does both. */
 export async function makeLibp2pNode(
   options: TransportOptions,
-  parts: { gater: ConnectionGater; gossip: MemberGossip; timing: TransportTiming },
+  parts: { gater: ConnectionGater; gossip: NodeGossip; timing: TransportTiming },
 ): Promise<Libp2pNode> {
   let dialer: Dialer | undefined;
   const libp2p = await createLibp2p({

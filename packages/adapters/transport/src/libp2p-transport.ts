@@ -15,7 +15,7 @@ import { type Libp2pNode, makeLibp2pNode } from './libp2p-node.ts';
 import { LinkListeners } from './link-listeners.ts';
 import { LinkTable, linkState } from './link-table.ts';
 import { LogThrottle } from './log-throttle.ts';
-import { MemberGossip } from './member-gossip.ts';
+import { NodeGossip } from './node-gossip.ts';
 import { OverloadGauge } from './overload-gauge.ts';
 import { movedAddress, sourceAddress, toMultiaddr } from './peer-address.ts';
 import { PeerDirectory } from './peer-directory.ts';
@@ -44,7 +44,7 @@ export class Libp2pTransport implements Transport {
   readonly #limits: TransportLimits;
   readonly #directory: PeerDirectory;
   readonly #table: LinkTable;
-  readonly #gossip: MemberGossip;
+  readonly #gossip: NodeGossip;
   readonly #throttle: LogThrottle;
   readonly #requests: RequestClient;
   readonly #datagramListeners = new DatagramListeners();
@@ -61,7 +61,7 @@ export class Libp2pTransport implements Transport {
     this.#limits = { ...TRANSPORT_LIMITS, ...options.limits };
     this.#throttle = new LogThrottle(options.logger);
     this.#directory = new PeerDirectory(options.identity.peerId, options.listen.length === 0);
-    this.#gossip = new MemberGossip({
+    this.#gossip = new NodeGossip({
       topics: options.topics ?? [],
       limits: this.#limits,
       isMember: (peerId) => this.#directory.byId(peerId)?.role === 'member',

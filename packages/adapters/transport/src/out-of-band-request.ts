@@ -1,7 +1,7 @@
 import type { TransportPeer } from '@holdfast/ports';
 import type { Identity } from './identity.ts';
 import { type Dialer, makeLibp2pNode } from './libp2p-node.ts';
-import { MemberGossip } from './member-gossip.ts';
+import { NodeGossip } from './node-gossip.ts';
 import { toMultiaddr } from './peer-address.ts';
 import { sendRequest } from './request-streams.ts';
 import { TRANSPORT_LIMITS, TRANSPORT_TIMING } from './transport-options.ts';
@@ -21,7 +21,7 @@ export interface OutOfBandRequest {
  */
 export async function requestOutOfBand(request: OutOfBandRequest): Promise<readonly Uint8Array[]> {
   const { identity, peers, timeoutMs } = request;
-  const gossip = new MemberGossip({
+  const gossip = new NodeGossip({
     topics: [],
     limits: TRANSPORT_LIMITS,
     isMember: () => false,

@@ -2,24 +2,16 @@
 
 import { afterEach, describe, expect, test } from 'vitest';
 import { generateIdentity } from '../src/index.ts';
-import {
-  connectMembers,
-  dialOrder,
-  isConnected,
-  pause,
-  startMember,
-  stopMembers,
-  until,
-} from './test-members.ts';
+import { connectNodes, dialOrder, isConnected, pause, startNode, stopNodes, until } from './test-nodes.ts';
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 const joinRequest = { protocol: '/join/1', bytes: Buffer.from('q'), timeoutMs: 30_000 };
 
 describe('admission', () => {
   test('refuses an unknown peer, logs the refusal and lets it open no stream', async () => {
-    const member = await startMember('member');
-    const stranger = await startMember('stranger', { listen: [] });
+    const member = await startNode('member');
+    const stranger = await startNode('stranger', { listen: [] });
     stranger.transport.setPeers([member.peer]);
     await until(() => member.log.some((record) => record.event === 'peer-refused'));
     const record = member.log.find((one) => one.event === 'peer-refused');
@@ -39,8 +31,8 @@ describe('admission', () => {
 
   test("refuses a peer that listens at a member's address with another identity", async () => {
     const [first, second] = await dialOrder();
-    const member = await startMember('member', { identity: first });
-    const impostor = await startMember('impostor', { identity: await generateIdentity() });
+    const member = await startNode('member', { identity: first });
+    const impostor = await startNode('impostor', { identity: await generateIdentity() });
     impostor.transport.setPeers([member.peer]);
     member.transport.setPeers([{ ...impostor.peer, name: 'other', peerId: second.peerId }]);
     await pause(500);
@@ -48,8 +40,8 @@ describe('admission', () => {
   });
 
   test('allows a joining node to use the join protocol and nothing else', async () => {
-    const member = await startMember('member', { joinerProtocols: ['/join/1'] });
-    const joiner = await startMember('joiner', { listen: [] });
+    const member = await startNode('member', { joinerProtocols: ['/join/1'] });
+    const joiner = await startNode('joiner', { listen: [] });
     member.transport.setPeers([{ ...joiner.peer, name: 'invited', addresses: [], role: 'joiner' }]);
     joiner.transport.setPeers([member.peer]);
     const answer = await joiner.transport.request({ ...joinRequest, to: 'member' });
@@ -77,19 +69,19 @@ describe('admission', () => {
   });
 
   test('turns a joining node into a member when the peer list changes its role', async () => {
-    const member = await startMember('member');
-    const other = await startMember('other');
+    const member = await startNode('member');
+    const other = await startNode('other');
     member.transport.setPeers([{ ...other.peer, addresses: [], role: 'joiner' }]);
     other.transport.setPeers([member.peer]);
     await pause(300);
-    await connectMembers(member, other);
+    await connectNodes(member, other);
     expect(isConnected(member)).toBe(true);
     expect(other.transport.send('member', Buffer.from('hello'))).toBe(true);
     await until(() => member.received.length === 1);
   });
 
   test('rejects a peer list with a malformed peer id', async () => {
-    const member = await startMember('member');
+    const member = await startNode('member');
     expect(() => member.transport.setPeers([{ ...member.peer, name: 'x', peerId: 'nonsense' }])).toThrow();
   });
 });

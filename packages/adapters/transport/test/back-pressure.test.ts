@@ -5,16 +5,16 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { generateIdentity, type Identity, identityToText } from '../src/index.ts';
-import { isConnected, pause, startMember, stopMembers, type TestMember, until } from './test-members.ts';
+import { isConnected, pause, startNode, stopNodes, type TestNode, until } from './test-nodes.ts';
 
 let child: ChildProcess | undefined;
 afterEach(async () => {
   child?.kill('SIGKILL');
-  await stopMembers();
+  await stopNodes();
 });
 
-async function startSilent(identity: Identity, member: TestMember): Promise<string[]> {
-  const script = fileURLToPath(new URL('silent-member.ts', import.meta.url));
+async function startSilent(identity: Identity, member: TestNode): Promise<string[]> {
+  const script = fileURLToPath(new URL('silent-node.ts', import.meta.url));
   const args = [identityToText(identity), 'a', member.transport.peerId, ...member.peer.addresses];
   child = spawn(process.execPath, ['--conditions=source', script, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -27,8 +27,8 @@ async function startSilent(identity: Identity, member: TestMember): Promise<stri
 describe('a peer that never reads', () => {
   test('fills a bounded queue, does not block other peers and is served again once it reads', async () => {
     const maxQueuedBytes = 2 * 1024 * 1024;
-    const a = await startMember('a', { limits: { maxQueuedBytes }, timing: { stallMs: 60_000 } });
-    const c = await startMember('c');
+    const a = await startNode('a', { limits: { maxQueuedBytes }, timing: { stallMs: 60_000 } });
+    const c = await startNode('c');
     const identity = await generateIdentity();
     const addresses = await startSilent(identity, a);
     const silent = { name: 'b', peerId: identity.peerId, addresses, role: 'member' as const };

@@ -3,21 +3,13 @@
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { CuttableProxy } from './cuttable-proxy.ts';
 import { startRawPeer } from './raw-peer.ts';
-import {
-  connectMembers,
-  dialOrder,
-  isConnected,
-  pause,
-  startMember,
-  stopMembers,
-  until,
-} from './test-members.ts';
+import { connectNodes, dialOrder, isConnected, pause, startNode, stopNodes, until } from './test-nodes.ts';
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 describe('gossip', () => {
   test('reaches members that are not directly connected to the publisher', async () => {
-    const members = [await startMember('a'), await startMember('b'), await startMember('c')] as const;
+    const members = [await startNode('a'), await startNode('b'), await startNode('c')] as const;
     const [a, b, c] = members;
     a.transport.setPeers([b.peer, { ...c.peer, addresses: ['127.0.0.1:1', '127.0.0.2:1'] }]);
     b.transport.setPeers([a.peer, c.peer]);
@@ -35,8 +27,8 @@ describe('gossip', () => {
 
   test('fails over to the other link when its link dies', async () => {
     const [first, second] = await dialOrder();
-    const a = await startMember('a', { identity: first });
-    const b = await startMember('b', { identity: second });
+    const a = await startNode('a', { identity: first });
+    const b = await startNode('b', { identity: second });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     a.transport.setPeers([{ ...b.peer, addresses: [proxy.address, b.peer.addresses[1]!] }]);
     b.transport.setPeers([a.peer]);
@@ -61,7 +53,7 @@ describe('gossip', () => {
 
   test('keeps a peer whose replaced stream fails, and makes it subscribe again if its current one does', async () => {
     const [first, second] = await dialOrder();
-    const { transport, peer } = await startMember('a', { identity: second });
+    const { transport, peer } = await startNode('a', { identity: second });
     transport.setPeers([{ ...peer, name: 'raw', peerId: first.peerId }]);
     const raw = await startRawPeer(first, { address: peer.addresses[0]!, peerId: peer.peerId });
     onTestFinished(raw.stop);
@@ -78,9 +70,9 @@ describe('gossip', () => {
   });
 
   test('drops oversized messages and unconfigured topics', async () => {
-    const a = await startMember('a', { limits: { maxGossipBytes: 1000 } });
-    const b = await startMember('b', { limits: { maxGossipBytes: 1000 } });
-    await connectMembers(a, b);
+    const a = await startNode('a', { limits: { maxGossipBytes: 1000 } });
+    const b = await startNode('b', { limits: { maxGossipBytes: 1000 } });
+    await connectNodes(a, b);
     await until(() => {
       a.transport.publish('compliance', Buffer.from(`${performance.now()}`));
       return b.gossip.length > 0;

@@ -3,12 +3,12 @@ import type { MultiaddrConnection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, expect, test } from 'vitest';
 import { HandshakeLimits } from '../src/handshake-limits.ts';
-import { startMember, stopMembers } from './test-members.ts';
+import { startNode, stopNodes } from './test-nodes.ts';
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 test('a client that keeps proposing protocols gets a few responses and is then disconnected', async () => {
-  const member = await startMember('member');
+  const member = await startNode('member');
   const [host = '', port] = member.peer.addresses[0]!.split(':');
   const socket = connect({ host, port: Number(port) });
   let received = '';

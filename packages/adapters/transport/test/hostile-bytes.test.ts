@@ -11,26 +11,26 @@ import { TRANSPORT_LIMITS } from '../src/index.ts';
 import { REQUEST_PROTOCOL } from '../src/protocol-ids.ts';
 import { type RawPeer, startRawPeer } from './raw-peer.ts';
 import {
-  connectMembers,
+  connectNodes,
   dialOrder,
   isConnected,
   pause,
-  startMember,
-  stopMembers,
-  type TestMember,
+  startNode,
+  stopNodes,
+  type TestNode,
   until,
-} from './test-members.ts';
+} from './test-nodes.ts';
 
 const rawPeers: RawPeer[] = [];
 afterEach(async () => {
   for (const peer of rawPeers.splice(0)) await peer.stop();
-  await stopMembers();
+  await stopNodes();
 });
 
 /** Starts a member, and an admitted peer that can send it arbitrary bytes. */
-async function memberAndRawPeer(): Promise<{ member: TestMember; raw: RawPeer }> {
+async function nodeAndRawPeer(): Promise<{ member: TestNode; raw: RawPeer }> {
   const [first, second] = await dialOrder();
-  const member = await startMember('member', { identity: second, timing: { helloTimeoutMs: 2000 } });
+  const member = await startNode('member', { identity: second, timing: { helloTimeoutMs: 2000 } });
   const [address, secondAddress] = member.peer.addresses;
   const addresses = [address!, secondAddress!];
   member.transport.setPeers([{ name: 'raw', peerId: first.peerId, addresses, role: 'member' }]);
@@ -58,9 +58,9 @@ function closed(socket: Socket): Promise<void> {
 
 describe('garbage from unauthenticated clients', () => {
   test('closes only their own connections, and memory use stays bounded', async () => {
-    const a = await startMember('a', { timing: { helloTimeoutMs: 2000 } });
-    const b = await startMember('b');
-    await connectMembers(a, b);
+    const a = await startNode('a', { timing: { helloTimeoutMs: 2000 } });
+    const b = await startNode('b');
+    await connectNodes(a, b);
     const port = Number(a.peer.addresses[0]!.split(':')[1]);
     const beforeMiB = heapMiB();
     const closings: Promise<void>[] = [];
@@ -92,7 +92,7 @@ describe('garbage from unauthenticated clients', () => {
 
 describe('a member that violates the protocol', () => {
   test('loses its link for an oversized frame, before memory is allocated for the frame', async () => {
-    const { member, raw } = await memberAndRawPeer();
+    const { member, raw } = await nodeAndRawPeer();
     const { connection, stream } = await raw.openLink();
     stream.send(hello);
     await until(() => member.transport.links()[0]!.connected);
@@ -109,7 +109,7 @@ describe('a member that violates the protocol', () => {
   });
 
   test('gets no link with an invalid hello', async () => {
-    const { member, raw } = await memberAndRawPeer();
+    const { member, raw } = await nodeAndRawPeer();
     const wrong = [
       randomBytes(500),
       encodeFrame(Buffer.from('no json')),
@@ -129,14 +129,14 @@ describe('a member that violates the protocol', () => {
   });
 
   test('is disconnected if it connects and then sends nothing', async () => {
-    const { raw } = await memberAndRawPeer();
+    const { raw } = await nodeAndRawPeer();
     const silent = await raw.connect();
     const withStream = await raw.openLink();
     await until(() => silent.status !== 'open' && withStream.connection.status !== 'open');
   });
 
   test('has malformed requests refused, and cannot open an unlimited number of streams', async () => {
-    const { member, raw } = await memberAndRawPeer();
+    const { member, raw } = await nodeAndRawPeer();
     const { connection, stream } = await raw.openLink();
     stream.send(hello);
     await until(() => member.transport.links()[0]!.connected);

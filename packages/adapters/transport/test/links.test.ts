@@ -4,19 +4,11 @@ import { createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { probeTcp } from '../src/tcp-probe.ts';
 import { CuttableProxy } from './cuttable-proxy.ts';
-import {
-  connectMembers,
-  dialOrder,
-  isConnected,
-  pause,
-  startMember,
-  stopMembers,
-  until,
-} from './test-members.ts';
+import { connectNodes, dialOrder, isConnected, pause, startNode, stopNodes, until } from './test-nodes.ts';
 
 vi.mock('../src/tcp-probe.ts', { spy: true });
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 function missedProbes(): number {
   return vi.mocked(probeTcp).mock.settledResults.filter(({ value }) => value === false).length;
@@ -29,13 +21,13 @@ describe('links', () => {
       const dials = restarted === 'the member that dials';
       // With these delays, the member that stays up would not retry before the test is over.
       const timing = { redialMinMs: 600_000, redialMaxMs: 600_000, knockMinMs: 600_000, knockMaxMs: 600_000 };
-      const stays = await startMember('stays', { identity: dials ? second : first, timing });
+      const stays = await startNode('stays', { identity: dials ? second : first, timing });
       const identity = dials ? first : second;
-      const before = await startMember('restarts', { identity });
-      await connectMembers(stays, before);
+      const before = await startNode('restarts', { identity });
+      await connectNodes(stays, before);
       await before.transport.stop();
       await until(() => stays.transport.links().every((link) => !link.connected));
-      const after = await startMember('restarts', { identity, listen: before.peer.addresses });
+      const after = await startNode('restarts', { identity, listen: before.peer.addresses });
       after.transport.setPeers([stays.peer]);
       await until(() => isConnected(stays) && isConnected(after));
       expect(stays.transport.send('restarts', Buffer.from('again'))).toBe(true);
@@ -47,8 +39,8 @@ describe('links', () => {
   test('finish a slow handshake instead of starting it again', async () => {
     const [first, second] = await dialOrder();
     const options = { listen: ['127.0.0.1:0'] };
-    const a = await startMember('a', { identity: first, ...options });
-    const b = await startMember('b', { identity: second, ...options });
+    const a = await startNode('a', { identity: first, ...options });
+    const b = await startNode('b', { identity: second, ...options });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     proxy.delayMs = 300;
     b.transport.setPeers([{ ...a.peer, addresses: [] }]);
@@ -64,8 +56,8 @@ describe('links', () => {
       listen: ['127.0.0.1:0'],
       timing: { helloTimeoutMs: 600_000, stallMs: 100, silentMs: 2000 },
     };
-    const a = await startMember('a', { identity: first, ...options });
-    const b = await startMember('b', { identity: second, ...options });
+    const a = await startNode('a', { identity: first, ...options });
+    const b = await startNode('b', { identity: second, ...options });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     proxy.stall();
     a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
@@ -78,9 +70,9 @@ describe('links', () => {
 
   test("stay connected when the peer's address is changed, and use the new one once the peer has moved", async () => {
     const [first, second] = await dialOrder();
-    const a = await startMember('a', { identity: first });
-    const before = await startMember('b', { identity: second });
-    await connectMembers(a, before);
+    const a = await startNode('a', { identity: first });
+    const before = await startNode('b', { identity: second });
+    await connectNodes(a, before);
     const next = await CuttableProxy.start('127.0.0.1:1');
     const moved = { ...before.peer, addresses: [next.address, before.peer.addresses[1]!] };
     await next.stop();
@@ -89,17 +81,17 @@ describe('links', () => {
     expect(isConnected(a)).toBe(true);
     await before.transport.stop();
     await until(() => a.transport.links().every((link) => !link.connected));
-    const after = await startMember('b', { identity: second, listen: moved.addresses });
+    const after = await startNode('b', { identity: second, listen: moved.addresses });
     after.transport.setPeers([a.peer]);
     await until(() => isConnected(a) && isConnected(after));
   });
 
   test('fail over to the second link when the first dies, and the first reconnects later', async () => {
     const [first, second] = await dialOrder();
-    const a = await startMember('a', { identity: first });
+    const a = await startNode('a', { identity: first });
     // With these delays, only the dialling side's own retries can restore the link.
     const timing = { knockMinMs: 600_000, knockMaxMs: 600_000 };
-    const b = await startMember('b', { identity: second, timing });
+    const b = await startNode('b', { identity: second, timing });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     const throughProxy = { ...b.peer, addresses: [proxy.address, b.peer.addresses[1]!] };
     a.transport.setPeers([throughProxy]);
@@ -131,8 +123,8 @@ describe('links', () => {
   test('that stall without an error are avoided immediately and replaced when the network is back', async () => {
     const [first, second] = await dialOrder();
     const timing = { stallMs: 600, stuckMs: 150 };
-    const a = await startMember('a', { identity: first, timing });
-    const b = await startMember('b', { identity: second, timing });
+    const a = await startNode('a', { identity: first, timing });
+    const b = await startNode('b', { identity: second, timing });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     a.transport.setPeers([{ ...b.peer, addresses: [proxy.address, b.peer.addresses[1]!] }]);
     b.transport.setPeers([a.peer]);
@@ -168,8 +160,8 @@ describe('links', () => {
     const [first, second] = await dialOrder();
     // Stall detection is disabled, so only the detection of the reopened path can restore the link.
     const timing = { stallMs: 600_000, silentMs: 150, probeTimeoutMs: 100 };
-    const a = await startMember('a', { identity: first, timing });
-    const b = await startMember('b', { identity: second, timing, listen: ['127.0.0.1:0'] });
+    const a = await startNode('a', { identity: first, timing });
+    const b = await startNode('b', { identity: second, timing, listen: ['127.0.0.1:0'] });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
     b.transport.setPeers([a.peer]);
@@ -199,8 +191,8 @@ describe('links', () => {
   test('that drop large packets are avoided, even though small messages pass in both directions', async () => {
     const [first, second] = await dialOrder();
     const timing = { stallMs: 600, stuckMs: 150 };
-    const a = await startMember('a', { identity: first, timing });
-    const b = await startMember('b', { identity: second, timing });
+    const a = await startNode('a', { identity: first, timing });
+    const b = await startNode('b', { identity: second, timing });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     a.transport.setPeers([{ ...b.peer, addresses: [proxy.address, b.peer.addresses[1]!] }]);
     b.transport.setPeers([a.peer]);
@@ -237,8 +229,8 @@ describe('links', () => {
 
   test('connect to a distant peer even if the handshake takes longer than the dial timeout', async () => {
     const [first, second] = await dialOrder();
-    const a = await startMember('a', { identity: first, timing: { dialTimeoutMs: 150 } });
-    const b = await startMember('b', { identity: second, listen: ['127.0.0.1:0'] });
+    const a = await startNode('a', { identity: first, timing: { dialTimeoutMs: 150 } });
+    const b = await startNode('b', { identity: second, listen: ['127.0.0.1:0'] });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     proxy.delayMs = 50;
     a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
@@ -254,21 +246,21 @@ describe('links', () => {
     const port = (server.address() as { port: number }).port;
     const [first, second] = await dialOrder();
     // With this timeout, the test would hang if the other link or the shutdown waited for the unresponsive host.
-    const a = await startMember('a', { identity: first, timing: { dialTimeoutMs: 600_000 } });
-    const b = await startMember('b', { identity: second });
+    const a = await startNode('a', { identity: first, timing: { dialTimeoutMs: 600_000 } });
+    const b = await startNode('b', { identity: second });
     const addresses = [`127.0.0.1:${port}`, b.peer.addresses[1]!];
     a.transport.setPeers([{ ...b.peer, addresses }]);
     b.transport.setPeers([a.peer]);
     await until(() => a.transport.links()[1]!.connected && silent.length > 0);
     expect(a.transport.links().map((link) => link.connected)).toEqual([false, true]);
-    await stopMembers();
+    await stopNodes();
     for (const socket of silent) socket.destroy();
     server.close();
   });
 
   test('keep one connection per link and peer when all members start at the same time', async () => {
-    const members = await Promise.all(['a', 'b', 'c', 'd'].map((name) => startMember(name)));
-    await connectMembers(...members);
+    const members = await Promise.all(['a', 'b', 'c', 'd'].map((name) => startNode(name)));
+    await connectNodes(...members);
     await pause(1500);
     for (const member of members) {
       expect(isConnected(member)).toBe(true);
@@ -277,24 +269,24 @@ describe('links', () => {
   });
 
   test('are each pinged for their round trip', async () => {
-    const [a, b] = [await startMember('a'), await startMember('b')];
-    await connectMembers(a, b);
+    const [a, b] = [await startNode('a'), await startNode('b')];
+    await connectNodes(a, b);
     await until(() => a.transport.links().every(({ roundTripMs = 0 }) => roundTripMs > 0));
     expect(a.transport.links()).toMatchObject([{ reconnections: 0 }, { reconnections: 0 }]);
   });
 
   test('are limited to the number of addresses that both sides have', async () => {
-    const one = await startMember('one', { listen: ['127.0.0.1:0'] });
-    const two = await startMember('two');
-    await connectMembers(one, two);
+    const one = await startNode('one', { listen: ['127.0.0.1:0'] });
+    const two = await startNode('two');
+    await connectNodes(one, two);
     expect(one.transport.links().length).toBe(1);
     expect(two.transport.links().length).toBe(1);
   });
 
   test('start if a local address does not exist yet, but not if a port is in use', async () => {
-    const a = await startMember('a', { listen: ['127.0.0.1:0', '198.51.100.7:0'] });
+    const a = await startNode('a', { listen: ['127.0.0.1:0', '198.51.100.7:0'] });
     expect(a.log.map((record) => record.event)).toContain('listen-failed');
     const taken = a.peer.addresses[0]!;
-    await expect(startMember('b', { listen: [taken] })).rejects.toMatchObject({ code: 'EADDRINUSE' });
+    await expect(startNode('b', { listen: [taken] })).rejects.toMatchObject({ code: 'EADDRINUSE' });
   });
 });

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, test } from 'vitest';
-import { connectMembers, isConnected, startMember, stopMembers, until } from './test-members.ts';
+import { connectNodes, isConnected, startNode, stopNodes, until } from './test-nodes.ts';
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -36,9 +36,9 @@ async function growthPerRoundKiB(
 
 describe('memory', () => {
   test('does not grow with reconnections and requests', async () => {
-    const a = await startMember('a');
-    const b = await startMember('b');
-    await connectMembers(a, b);
+    const a = await startNode('a');
+    const b = await startNode('b');
+    await connectNodes(a, b);
     // A leak would be about 60 KiB per round for connections and 6 KiB for requests.
     const perReconnect = await growthPerRoundKiB(60, EXPIRY_MS, async () => {
       a.transport.setPeers([]);

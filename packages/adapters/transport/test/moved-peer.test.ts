@@ -1,12 +1,12 @@
 import { afterEach, expect, test } from 'vitest';
-import { dialOrder, isConnected, startMember, stopMembers, until } from './test-members.ts';
+import { dialOrder, isConnected, startNode, stopNodes, until } from './test-nodes.ts';
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 test('a peer that knocks from a new address is dialled there, on each link', async () => {
   const [first, second] = await dialOrder();
-  const dialler = await startMember('n1', { identity: first });
-  const moved = await startMember('n2', { identity: second, listen: ['127.0.0.11:0', '127.0.0.12:0'] });
+  const dialler = await startNode('n1', { identity: first });
+  const moved = await startNode('n2', { identity: second, listen: ['127.0.0.11:0', '127.0.0.12:0'] });
   const addresses = moved.peer.addresses.map((each) => each.replace('127.0.0.1', '127.0.0.2'));
   dialler.transport.setPeers([{ ...moved.peer, addresses }]);
   moved.transport.setPeers([dialler.peer]);

@@ -1,15 +1,15 @@
 // @module-tag system
 
 import { afterEach, describe, expect, test } from 'vitest';
-import { connectMembers, pause, startMember, stopMembers, until } from './test-members.ts';
+import { connectNodes, pause, startNode, stopNodes, until } from './test-nodes.ts';
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 describe('requests', () => {
   test('carry megabytes in both directions, concurrently with other requests', async () => {
-    const a = await startMember('a');
-    const b = await startMember('b', { handlers: { onRequest: async (_from, _protocol, bytes) => bytes } });
-    await connectMembers(a, b);
+    const a = await startNode('a');
+    const b = await startNode('b', { handlers: { onRequest: async (_from, _protocol, bytes) => bytes } });
+    await connectNodes(a, b);
     const large = Buffer.alloc(8 * 1024 * 1024, 'x');
     const echo = (bytes: Buffer) =>
       a.transport.request({ to: 'b', protocol: '/x/1', bytes, timeoutMs: 60_000 });
@@ -23,8 +23,8 @@ describe('requests', () => {
   });
 
   test('wait for a peer that is not connected yet, up to their timeout', async () => {
-    const a = await startMember('a');
-    const b = await startMember('b');
+    const a = await startNode('a');
+    const b = await startNode('b');
     a.transport.setPeers([b.peer]);
     const given = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q') };
     // This race is deterministic, because timers fire in deadline order however busy the host is.
@@ -41,8 +41,8 @@ describe('requests', () => {
 
   test('report why they failed, and abort the handler when the caller stops waiting', async () => {
     let handlerAborts = 0;
-    const a = await startMember('a', { limits: { maxFrameBytes: 1000 } });
-    const b = await startMember('b', {
+    const a = await startNode('a', { limits: { maxFrameBytes: 1000 } });
+    const b = await startNode('b', {
       handlers: {
         onRequest: (_from, _protocol, _bytes, signal) =>
           new Promise((_resolve, reject) => {
@@ -53,7 +53,7 @@ describe('requests', () => {
           }),
       },
     });
-    await connectMembers(a, b);
+    await connectNodes(a, b);
     const given = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q') };
     // The timeout must be long enough for the request to reach its handler.
     await expect(a.transport.request({ ...given, timeoutMs: 1000 })).rejects.toMatchObject({

@@ -2,27 +2,19 @@
 
 import { afterEach, expect, test } from 'vitest';
 import { requestOutOfBand } from '../src/out-of-band-request.ts';
-import {
-  dialOrder,
-  isConnected,
-  pause,
-  startMember,
-  stopMembers,
-  type TestMember,
-  until,
-} from './test-members.ts';
+import { dialOrder, isConnected, pause, startNode, stopNodes, type TestNode, until } from './test-nodes.ts';
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 const BYTES = Buffer.from('x');
 const listen = ['127.0.0.1:0'];
-const passive = ({ peer }: TestMember) => ({ ...peer, contact: 'passive' as const });
+const passive = ({ peer }: TestNode) => ({ ...peer, contact: 'passive' as const });
 
 test.each([0, 1])('a passive peer is linked only while one side wants it (side %i)', async (side) => {
   const identities = await dialOrder();
   const timing = { idleMs: 100 };
-  const wanting = await startMember('a', { identity: identities[side]!, listen, timing });
-  const other = await startMember('b', { identity: identities[1 - side]!, listen, timing });
+  const wanting = await startNode('a', { identity: identities[side]!, listen, timing });
+  const other = await startNode('b', { identity: identities[1 - side]!, listen, timing });
   wanting.transport.setPeers([passive(other)]);
   other.transport.setPeers([passive(wanting)]);
   await pause(200);
@@ -39,8 +31,8 @@ test.each([0, 1])('a passive peer is linked only while one side wants it (side %
 test.each([0, 1])('a passive peer answers a request on a temporary connection (side %i)', async (side) => {
   const identities = await dialOrder();
   const identity = identities[side]!;
-  const asking = await startMember('a', { identity, listen });
-  const other = await startMember('b', { identity: identities[1 - side]!, listen });
+  const asking = await startNode('a', { identity, listen });
+  const other = await startNode('b', { identity: identities[1 - side]!, listen });
   asking.transport.setPeers([passive(other)]);
   other.transport.setPeers([passive(asking)]);
   const request = { identity, peers: [other.peer], protocol: '/test/1', bytes: BYTES, timeoutMs: 4000 };
@@ -48,9 +40,9 @@ test.each([0, 1])('a passive peer answers a request on a temporary connection (s
 });
 
 test('gossip from one leaf reaches more leaves than fit into the mesh of their only hub', async () => {
-  const hub = await startMember('hub', { listen });
-  const leaves: TestMember[] = [];
-  for (let at = 0; at < 40; at++) leaves.push(await startMember(`leaf${at}`, { listen }));
+  const hub = await startNode('hub', { listen });
+  const leaves: TestNode[] = [];
+  for (let at = 0; at < 40; at++) leaves.push(await startNode(`leaf${at}`, { listen }));
   hub.transport.setPeers(leaves.map(({ peer }) => peer));
   for (const leaf of leaves) {
     leaf.transport.setPeers([hub.peer, ...leaves.map(passive)]);

@@ -9,26 +9,18 @@ import { parseHostPort } from '../src/peer-address.ts';
 import { probeTcp } from '../src/tcp-probe.ts';
 import { CuttableProxy } from './cuttable-proxy.ts';
 import { startRawPeer } from './raw-peer.ts';
-import {
-  connectMembers,
-  dialOrder,
-  isConnected,
-  pause,
-  startMember,
-  stopMembers,
-  until,
-} from './test-members.ts';
+import { connectNodes, dialOrder, isConnected, pause, startNode, stopNodes, until } from './test-nodes.ts';
 
 vi.mock('../src/tcp-probe.ts', { spy: true });
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 const listen = ['127.0.0.1:0'];
 const BEAT = Buffer.from('beat');
 
 /** Returns enough peers to make a cluster large. They are never dialled. */
 async function passivePeers() {
-  const others = await Promise.all([...'cdefghij'].map((name) => startMember(name, { listen })));
+  const others = await Promise.all([...'cdefghij'].map((name) => startNode(name, { listen })));
   return others.map(({ peer }) => ({ ...peer, contact: 'passive' as const }));
 }
 
@@ -53,8 +45,8 @@ async function startPair(redialGapMs = 200) {
       datagrams.push(`${from} ${Buffer.from(bytes)}`),
     onReconnect: (peer: string) => reconnects.push(peer),
   };
-  const a = await startMember('a', { identity: first, timing, listen, handlers });
-  const b = await startMember('b', { identity: second, timing, listen });
+  const a = await startNode('a', { identity: first, timing, listen, handlers });
+  const b = await startNode('b', { identity: second, timing, listen });
   const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
   a.transport.setPeers([{ ...b.peer, addresses: [proxy.address] }]);
   b.transport.setPeers([a.peer]);
@@ -93,8 +85,8 @@ test('a connection that is stuck only towards the side that does not dial is rep
 
 test('a frame on a healthy link needs copies only if it is large', async () => {
   const timing = { silentMs: 60_000 };
-  const a = await startMember('a', { listen, timing });
-  await connectMembers(a, await startMember('b', { listen, timing }));
+  const a = await startNode('a', { listen, timing });
+  await connectNodes(a, await startNode('b', { listen, timing }));
   a.transport.send('b', BEAT);
   expect(a.transport.needsCopies('b')).toBe(false);
   a.transport.send('b', Buffer.alloc(2000));
@@ -104,8 +96,8 @@ test('a frame on a healthy link needs copies only if it is large', async () => {
 test('an overloaded node of a large cluster sends copies beside a large frame, but not for late frames', async () => {
   let isOverloaded = true;
   mockOverload(() => isOverloaded);
-  const a = await startMember('a', { listen, timing: { silentMs: 200 } });
-  const b = await startMember('b', { listen, timing: { silentMs: 60_000 } });
+  const a = await startNode('a', { listen, timing: { silentMs: 200 } });
+  const b = await startNode('b', { listen, timing: { silentMs: 60_000 } });
   a.transport.setPeers([b.peer, ...(await passivePeers())]);
   b.transport.setPeers([a.peer]);
   await until(() => isConnected(a) && isConnected(b));
@@ -126,8 +118,8 @@ test.each([false, true])(
     mockOverload(() => isOverloaded);
     const [first, second] = await dialOrder();
     const timing = { stallMs: 500, silentMs: 200, helloTimeoutMs: 600_000 };
-    const a = await startMember('a', { identity: first, timing, listen });
-    const b = await startMember('b', { identity: second, timing: { silentMs: 600_000 }, listen });
+    const a = await startNode('a', { identity: first, timing, listen });
+    const b = await startNode('b', { identity: second, timing: { silentMs: 600_000 }, listen });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);
     onTestFinished(() => proxy.stop());
     b.transport.setPeers([a.peer]);
@@ -165,8 +157,8 @@ test('an overloaded node of a large cluster waits to be dialled, and knocks when
   let isOverloaded = true;
   mockOverload(() => isOverloaded);
   const [first, second] = await dialOrder();
-  const a = await startMember('a', { identity: first, listen });
-  const b = await startMember('b', { identity: second, listen, timing: { helloTimeoutMs: 600_000 } });
+  const a = await startNode('a', { identity: first, listen });
+  const b = await startNode('b', { identity: second, listen, timing: { helloTimeoutMs: 600_000 } });
   const proxy = await CuttableProxy.start(a.peer.addresses[0]!);
   onTestFinished(() => proxy.stop());
   b.transport.setPeers([{ ...a.peer, addresses: [proxy.address] }, ...(await passivePeers())]);
@@ -177,8 +169,8 @@ test('an overloaded node of a large cluster waits to be dialled, and knocks when
 });
 
 test('after a change to slower heartbeats, the gaps between them need no copies', async () => {
-  const [a, b] = [await startMember('a', { listen }), await startMember('b', { listen })];
-  await connectMembers(a, b);
+  const [a, b] = [await startNode('a', { listen }), await startNode('b', { listen })];
+  await connectNodes(a, b);
   for (const { transport } of [a, b])
     transport.setTiming({ heartbeatIntervalMs: 2000, detectionTimeoutMs: 10_000 });
   await pause(600);
@@ -212,9 +204,9 @@ test('a copy takes every link and the other stream, unless it names a link', asy
   const arrived: string[] = [];
   const onDatagram = (_from: string, link: number, bytes: Uint8Array) =>
     arrived.push(`${Buffer.from(bytes)} ${link}`);
-  const a = await startMember('a');
-  const b = await startMember('b', { handlers: { onDatagram } });
-  await connectMembers(a, b);
+  const a = await startNode('a');
+  const b = await startNode('b', { handlers: { onDatagram } });
+  await connectNodes(a, b);
   await pause(50);
   a.transport.sendCopy('b', Buffer.from('named'), 1);
   a.transport.sendCopy('b', Buffer.from('any'));
@@ -225,7 +217,7 @@ test('a copy takes every link and the other stream, unless it names a link', asy
 
 test('a peer whose hello offers no datagrams gets no copies', async () => {
   const [first, second] = await dialOrder();
-  const a = await startMember('a', { identity: second, listen, timing: { silentMs: 10 } });
+  const a = await startNode('a', { identity: second, listen, timing: { silentMs: 10 } });
   a.transport.setPeers([{ name: 'old', peerId: first.peerId, addresses: [], role: 'member' }]);
   const old = await startRawPeer(first, { address: a.peer.addresses[0]!, peerId: a.peer.peerId });
   onTestFinished(old.stop);
@@ -237,13 +229,13 @@ test('a peer whose hello offers no datagrams gets no copies', async () => {
 });
 
 test('a member whose UDP port is occupied logs that once, and works without it', async () => {
-  const earlier = await startMember('a', { listen });
+  const earlier = await startNode('a', { listen });
   await earlier.transport.stop();
   const { host, port } = parseHostPort(earlier.peer.addresses[0]!);
   const squatter = createSocket('udp4').bind(port, host);
   onTestFinished(() => void squatter.close());
   await once(squatter, 'listening');
-  const a = await startMember('a', { listen: earlier.peer.addresses });
-  await connectMembers(a, await startMember('b', { listen }));
+  const a = await startNode('a', { listen: earlier.peer.addresses });
+  await connectNodes(a, await startNode('b', { listen }));
   expect(a.log.filter(({ event }) => event === 'datagrams-unavailable')).toHaveLength(1);
 });

@@ -2,13 +2,13 @@
 
 import { transportComplianceChecks } from '@holdfast/ports';
 import { describe, test } from 'vitest';
-import { startMember, stopMembers, until } from './test-members.ts';
+import { startNode, stopNodes, until } from './test-nodes.ts';
 
 describe('the libp2p transport', () => {
   const checks = transportComplianceChecks(async () => ({
-    start: (name, handlers) => startMember(name, { handlers }),
+    start: (name, handlers) => startNode(name, { handlers }),
     until: (condition) => until(condition),
-    dispose: stopMembers,
+    dispose: stopNodes,
   }));
   for (const check of checks) test(check.name, check.run);
 });

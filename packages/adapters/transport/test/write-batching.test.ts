@@ -3,14 +3,14 @@
 import { Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { connectMembers, startMember, stopMembers, until } from './test-members.ts';
+import { connectNodes, startNode, stopNodes, until } from './test-nodes.ts';
 
-afterEach(stopMembers);
+afterEach(stopNodes);
 
 async function startPair() {
   const options = { listen: ['127.0.0.1:0'], timing: { silentMs: 600_000, stallMs: 600_000 } };
-  const [a, b] = [await startMember('a', options), await startMember('b', options)];
-  await connectMembers(a, b);
+  const [a, b] = [await startNode('a', options), await startNode('b', options)];
+  await connectNodes(a, b);
   return { a, b };
 }
 

@@ -1,9 +1,9 @@
 import type { Configuration } from '@holdfast/model';
-import { PAGE_ROLES, type PageVisitor } from '@holdfast/protocol';
+import { DASHBOARD_ROLES, type DashboardVisitor } from '@holdfast/protocol';
 import type { RestrictedUser } from './access-query.ts';
 import { type Permission, permissionsOf, permissionsOfRoles } from './access-rules.ts';
 
-const READ_ALL: Permission = { id: PAGE_ROLES.viewer, kind: 'read', xpath: '/cib' };
+const READ_ALL: Permission = { id: DASHBOARD_ROLES.viewer, kind: 'read', xpath: '/cib' };
 
 /**
  * Returns the permissions of a dashboard user with a token, regardless of `enable-acl`. They come from the token's
@@ -11,16 +11,16 @@ const READ_ALL: Permission = { id: PAGE_ROLES.viewer, kind: 'read', xpath: '/cib
  */
 export function restrictDashboardUser(
   configuration: Configuration | undefined,
-  { name, roles }: PageVisitor,
+  { name, roles }: DashboardVisitor,
 ): RestrictedUser | undefined {
-  if (roles.includes(PAGE_ROLES.operator)) return undefined;
-  const own = roles.includes(PAGE_ROLES.viewer) ? [READ_ALL] : [];
+  if (roles.includes(DASHBOARD_ROLES.operator)) return undefined;
+  const own = roles.includes(DASHBOARD_ROLES.viewer) ? [READ_ALL] : [];
   if (configuration === undefined) return { user: name, permissions: own };
   const given =
     roles.length > 0
       ? permissionsOfRoles(
           configuration,
-          roles.filter((role) => role !== PAGE_ROLES.viewer),
+          roles.filter((role) => role !== DASHBOARD_ROLES.viewer),
         )
       : permissionsOf(configuration, { user: name, groups: [] });
   return { user: name, permissions: [...own, ...given] };

@@ -1,4 +1,4 @@
-import { isMerelyExpired, type MemberRecord, type ReplicatedState } from '@holdfast/cluster-state';
+import { isMerelyExpired, type NodeRecord, type ReplicatedState } from '@holdfast/cluster-state';
 import type { PeerState } from '@holdfast/membership';
 import type { LocalNode } from './local-node.ts';
 
@@ -51,7 +51,7 @@ export function findAbsent(context: LocalNode, triedAtMs: number, hasAuthority: 
 }
 
 /** Returns true if a node has stopped its resources or was switched off. Other kinds of fencing leave it running. */
-function isDown({ confirmations }: ReplicatedState, { name, status, incarnation }: MemberRecord): boolean {
+function isDown({ confirmations }: ReplicatedState, { name, status, incarnation }: NodeRecord): boolean {
   if (status !== 'fenced') return status === 'left';
   const confirmation = confirmations.get(name);
   if (confirmation === undefined || confirmation.targetIncarnation < incarnation) return false;
@@ -64,7 +64,7 @@ function isDown({ confirmations }: ReplicatedState, { name, status, incarnation 
  */
 function hasBooted(
   { membership, replica, nowMs, wallMs }: LocalNode,
-  { name, incarnation }: MemberRecord,
+  { name, incarnation }: NodeRecord,
 ): boolean {
   const peer = membership.peer(name);
   if ((peer?.incarnation ?? 0) <= incarnation) return false;

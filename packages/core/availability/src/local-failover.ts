@@ -254,7 +254,7 @@ export class LocalFailover implements TimedPart {
   #isInMaintenanceElsewhere({ primitives }: FloatingService): boolean {
     const { replica, maintenanceScope, options } = this.#context;
     return primitives.some((id) =>
-      replica.state.holders
+      replica.state.owners
         .get(id)
         ?.some(({ node }) => node !== options.name && maintenanceScope.coversInstance(id, node)),
     );

@@ -1,4 +1,4 @@
-import type { Log, MemberRecord, ReadOnlyNode } from '@holdfast/cluster-state';
+import type { Log, NodeRecord, ReadOnlyNode } from '@holdfast/cluster-state';
 import type { OperationExecutor } from '@holdfast/operations';
 import type { Standings } from '@holdfast/protocol';
 
@@ -28,6 +28,6 @@ export type LocalOperations = Pick<OperationExecutor, 'admit' | 'retry' | 'slots
 export interface LocalRole {
   readonly operations: LocalOperations;
   readonly admitted: boolean;
-  readonly record: MemberRecord | undefined;
+  readonly record: NodeRecord | undefined;
   readonly lease: { holds(nowMs: number): boolean };
 }

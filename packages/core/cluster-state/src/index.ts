@@ -11,16 +11,16 @@ export { nodesWithOtherTiming } from './replicated/cluster-timing.ts';
 export { commandText } from './replicated/command-text.ts';
 export { awaitedForMigration, FLOOR_LEVEL, isBelowFloor } from './replicated/floor.ts';
 export { MaintenanceScope } from './replicated/maintenance-scope.ts';
+export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
 export {
   awaitsReset,
   commonFeatureLevel,
   type FencingConfirmation,
   isAbsent,
   isMerelyExpired,
-  type MemberRecord,
   mayBeReplaced,
-} from './replicated/member-record.ts';
-export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
+  type NodeRecord,
+} from './replicated/node-record.ts';
 export {
   objectStoreErrorOf,
   REACHED,

@@ -1,5 +1,5 @@
 import type { ReadOnlyNode } from './read-only-node.ts';
-import type { MemberRecord } from './replicated/member-record.ts';
+import type { NodeRecord } from './replicated/node-record.ts';
 import { stallOf } from './stalls.ts';
 
 /*
@@ -51,7 +51,7 @@ export function isVotePresent(
 /** Returns true if the incarnation in a record has announced its exit. */
 export function hasExited(
   { membership }: Pick<View, 'membership'>,
-  { name, incarnation }: MemberRecord,
+  { name, incarnation }: NodeRecord,
 ): boolean {
   return membership.stateOf(name) === 'left' && membership.peer(name)?.incarnation === incarnation;
 }

@@ -145,7 +145,7 @@ describe('replicated state', () => {
     log.add({ kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 1 });
     log.add({ ...confirmation('n1', 1), method: 'watchdog' } as ReplicatedCommand);
     expect(log.state.members.get('n1')?.status).toBe('lost');
-    expect(log.state.holders.get('web')).toHaveLength(1);
+    expect(log.state.owners.get('web')).toHaveLength(1);
   });
 
   test('rule 16: a node with an outdated store is not readmitted, but a new identity with its name is', () => {
@@ -164,15 +164,15 @@ describe('replicated state', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1), grant('web', 'n1', 1));
     log.add({ kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 1 });
-    expect(log.state.holders.get('web')).toEqual([{ node: 'n1', incarnation: 1 }]);
+    expect(log.state.owners.get('web')).toEqual([{ node: 'n1', incarnation: 1 }]);
     log.add(admit('n1', 2));
-    expect(log.state.holders.get('web')).toEqual([{ node: 'n1', incarnation: 1 }]);
+    expect(log.state.owners.get('web')).toEqual([{ node: 'n1', incarnation: 1 }]);
     log.add({
       kind: 'release',
       holdings: [{ instance: 'web', node: 'n1', incarnation: 1 }],
       evidence: 'probed',
     });
-    expect(log.state.holders.has('web')).toBe(false);
+    expect(log.state.owners.has('web')).toBe(false);
   });
 
   test('a fencing confirmation that arrives after a node was replaced does not bar the replacement', () => {
@@ -193,7 +193,7 @@ describe('replicated state', () => {
     log.add(member('n1'), admit('n1', 1));
     log.add({ kind: 'leaving', node: 'n1', incarnation: 1, demote: true });
     log.add(grant('web', 'n1', 1), { kind: 'left', node: 'n1', incarnation: 1 });
-    expect(log.state.holders.get('web')).toEqual([{ node: 'n1', incarnation: 1 }]);
+    expect(log.state.owners.get('web')).toEqual([{ node: 'n1', incarnation: 1 }]);
     expect(log.state.members.get('n1')?.status).toBe('admitted');
     log.add({
       kind: 'release',
@@ -207,7 +207,7 @@ describe('replicated state', () => {
   test('rule 8: a fencing confirmation releases the grants of that incarnation and of older ones', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 3), grant('web', 'n1', 2), grant('db', 'n1', 3), confirmation('n1', 3));
-    expect(log.state.holders.size).toBe(0);
+    expect(log.state.owners.size).toBe(0);
     expect(log.state.members.get('n1')?.status).toBe('fenced');
   });
 
@@ -215,7 +215,7 @@ describe('replicated state', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 3), grant('web', 'n1', 3), admit('n1', 4), confirmation('n1', 3));
     expect(log.state.members.get('n1')?.status).toBe('admitted');
-    expect(log.state.holders.get('web')).toHaveLength(1);
+    expect(log.state.owners.get('web')).toHaveLength(1);
   });
 
   test('S9: a fenced incarnation is never admitted again', () => {
@@ -302,7 +302,7 @@ describe('replicated state', () => {
     const log = new Log();
     log.add(member('n1'), admit('n1', 1), grant('web', 'n1', 1));
     log.add({ kind: 'lost', node: 'n1', incarnation: 1, unsafe: true, atMs: 1 });
-    expect(log.state.holders.size).toBe(0);
+    expect(log.state.owners.size).toBe(0);
     expect(log.state.audits.records).toMatchObject([{ action: 'unsafe-recovery' }]);
   });
 });

@@ -15,7 +15,7 @@ import { quorumValue } from './joint-quorum.ts';
 import type { Heartbeat, HeartbeatReply } from './message.ts';
 import { newProgress, type Progress } from './progress.ts';
 import { findVoter } from './quorum/voters.ts';
-import { confirmReads, retryAppends, sendToMember } from './replication.ts';
+import { confirmReads, retryAppends, sendToNode } from './replication.ts';
 import { resumeSnapshot } from './snapshot-sending.ts';
 
 /** Becomes the leader after winning an election. */
@@ -100,7 +100,7 @@ export function onHeartbeatReply(core: Core, from: string, message: HeartbeatRep
   } else if (progress.waiting && message.round > progress.sentRound) {
     retryAppends(core, progress);
   }
-  if (progress.matchIndex < core.log.lastIndex) sendToMember(core, progress);
+  if (progress.matchIndex < core.log.lastIndex) sendToNode(core, progress);
 }
 
 /** Returns whether a later heartbeat reply shows that the member lost acknowledged entries (rule 16). */

@@ -3,7 +3,7 @@ import { type MembersChangeNote, smallEntryBytes } from './entry.ts';
 import { hasStalled } from './hung-disk.ts';
 import { hasCommittedOwnTerm, isTransferringLeadership, syncPeers } from './leadership.ts';
 import { isMajority } from './quorum/quorum.ts';
-import { findVoter, type Members, makeMembers, voter, type WitnessObject } from './quorum/voters.ts';
+import { findVoter, type Members, makeNodes, voter, type WitnessObject } from './quorum/voters.ts';
 import type { Refused } from './refusal.ts';
 
 /** A single-server membership change (rules 4 and 13). `details` is stored in its log entry. */
@@ -67,7 +67,7 @@ function applyChange(core: Core, change: MembershipChange): Members | Refused {
   if (change.type === 'object') {
     const isTwo = voters.length === 2 && voters.every(({ witness }) => !witness);
     return isTwo
-      ? makeMembers(voters, learners, change.object ?? undefined)
+      ? makeNodes(voters, learners, change.object ?? undefined)
       : { ok: false, reason: 'not-half' };
   }
   const current = findVoter(members, change.member);
@@ -76,21 +76,21 @@ function applyChange(core: Core, change: MembershipChange): Members | Refused {
   switch (change.type) {
     case 'add-learner':
       if (current !== undefined || isLearner) return { ok: false, reason: 'already-member' };
-      return makeMembers(voters, [...learners, change.member], object);
+      return makeNodes(voters, [...learners, change.member], object);
     case 'remove-learner':
       if (!isLearner) return { ok: false, reason: 'unknown-member' };
-      return makeMembers(voters, withoutLearner, object);
+      return makeNodes(voters, withoutLearner, object);
     case 'promote': {
       if (current !== undefined) return { ok: false, reason: 'already-member' };
       if (!isLearner) return { ok: false, reason: 'unknown-member' };
-      const next = makeMembers([...voters, voter(change.member, change.witness ?? false)], withoutLearner);
+      const next = makeNodes([...voters, voter(change.member, change.witness ?? false)], withoutLearner);
       return checkPromotion(core, change.member, next) ?? next;
     }
     case 'demote': {
       if (current === undefined) return { ok: false, reason: 'unknown-member' };
       if (change.member === core.options.self) return { ok: false, reason: 'is-leader' };
       const others = voters.filter(({ name }) => name !== change.member);
-      const next = makeMembers(others, [...learners, change.member]);
+      const next = makeNodes(others, [...learners, change.member]);
       return checkMajority(core, next) ?? checkMajority(core, members) ?? next;
     }
   }

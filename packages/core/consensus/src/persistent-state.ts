@@ -6,7 +6,7 @@ import {
   smallEntryBytes,
   type VotersPayload,
 } from './entry.ts';
-import { findVoter, type Members, makeMembers, voter } from './quorum/voters.ts';
+import { findVoter, type Members, makeNodes, voter } from './quorum/voters.ts';
 
 /** The state that must survive a restart (Raft thesis §3.8; rule 3). JSON. */
 export interface PersistentState {
@@ -94,7 +94,7 @@ export function forceRecovery(state: PersistentState, decision: ForcedRecovery):
     member: survivor,
     details: { ...decision, barred, commitIndex: state.commitIndex, lastIndex, possibleLoss: true },
   };
-  const members = makeMembers([voter(survivor)]);
+  const members = makeNodes([voter(survivor)]);
   const entry: Entry = {
     index: lastIndex + 1,
     term,
@@ -129,7 +129,7 @@ export function toEntry(stored: StoredEntry): Entry {
     },
   );
   const { voters, learners, object } = payload.members;
-  const members = makeMembers(voters, learners, object);
+  const members = makeNodes(voters, learners, object);
   return { index, term, bytes, kind: 'voters', payload: { members, note: payload.note } };
 }
 

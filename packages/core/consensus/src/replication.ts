@@ -8,7 +8,7 @@ import { startSnapshot } from './snapshot-sending.ts';
 const MAX_BLIND_RESEND_BYTES = 4096;
 
 /** Sends a member the entries that it is missing, as far as its in-flight window allows. */
-export function sendToMember(core: Core, progress: Progress): void {
+export function sendToNode(core: Core, progress: Progress): void {
   const { log, options } = core;
   while (canSend(core, progress)) {
     const previousIndex = progress.nextIndex - 1;
@@ -78,7 +78,7 @@ export function flushReplication(core: Core): void {
   let notice: CommitNotice | undefined;
   for (const progress of core.peers.values()) {
     const before = core.outMessages.length;
-    sendToMember(core, progress);
+    sendToNode(core, progress);
     if (!announce || core.outMessages.length > before || progress.mode === 'snapshot') continue;
     notice ??= {
       type: 'commit',
@@ -118,7 +118,7 @@ export function onAppendRefusal(core: Core, from: string, message: AppendRefusal
   if (progress.mode === 'snapshot' || (message.previousIndex <= progress.matchIndex && !isMissing)) return;
   if (progress.mode === 'probe' && message.previousIndex !== progress.nextIndex - 1) return;
   const agreed = core.log.lastIndexWithTermAtMost(message.hintTerm, message.hintIndex);
-  // If this index has been compacted, `sendToMember` falls back to a snapshot.
+  // If this index has been compacted, `sendToNode` falls back to a snapshot.
   const next = Math.min(agreed + 1, message.previousIndex);
   startProbing(progress, next);
   core.replicationDue = true;

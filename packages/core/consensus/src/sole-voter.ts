@@ -3,7 +3,7 @@ import { appendEntry, type Core, isVoter, isWitness } from './core.ts';
 import { becomeCandidate, inLeaderLease } from './election.ts';
 import { smallEntryBytes } from './entry.ts';
 import { isExactlyHalf } from './quorum/quorum.ts';
-import { findVoter, makeMembers, type WitnessObject } from './quorum/voters.ts';
+import { findVoter, makeNodes, type WitnessObject } from './quorum/voters.ts';
 import type { Refused } from './refusal.ts';
 
 /** Evidence, verified by the caller, that lets one of two voters continue alone (rules 9 and 19). */
@@ -110,7 +110,7 @@ export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterSta
   const own = findVoter(core.log.membersAt(core.commitIndex).members, core.options.self);
   assert(own !== undefined, 'this node must be a voter');
   const learners = latest.learners.filter((name) => name !== other);
-  const next = makeMembers([own], [...learners, other]);
+  const next = makeNodes([own], [...learners, other]);
   const index = core.log.lastIndex + 1;
   appendEntry(core, {
     index,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { bootstrapState, emptyState, type Message, makeMembers, voter } from '../src/index.ts';
+import { bootstrapState, emptyState, type Message, makeNodes, voter } from '../src/index.ts';
 import { World } from './support/world.ts';
 
 function cluster(...names: string[]): World {
   const world = new World();
-  const state = bootstrapState(makeMembers(names.map((name) => voter(name))));
+  const state = bootstrapState(makeNodes(names.map((name) => voter(name))));
   for (const name of names) world.add(name, state);
   return world;
 }

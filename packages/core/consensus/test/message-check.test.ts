@@ -5,14 +5,14 @@ import {
   Consensus,
   isConsensusMessage,
   type Message,
-  makeMembers,
+  makeNodes,
   voter,
 } from '../src/index.ts';
 import { World } from './support/world.ts';
 
 fc.configureGlobal({ seed: 20_261_226 });
 
-const state = bootstrapState(makeMembers(['a', 'b', 'c'].map((name) => voter(name))));
+const state = bootstrapState(makeNodes(['a', 'b', 'c'].map((name) => voter(name))));
 
 /** Returns every message that three members send through elections, a transfer, a crash and a snapshot. */
 function realMessages(): Message[] {

@@ -6,7 +6,7 @@ import {
   isMajority,
   majoritySize,
   majorityValue,
-  makeMembers,
+  makeNodes,
   tally,
   type Voter,
   voter,
@@ -89,12 +89,12 @@ describe('quorum', () => {
   });
 
   it('rejects a member list with a duplicate name or a weight other than 1', () => {
-    expect(() => makeMembers([voter('a'), voter('a')])).toThrow('listed only once');
-    expect(() => makeMembers([voter('a')], ['a'])).toThrow('listed only once');
+    expect(() => makeNodes([voter('a'), voter('a')])).toThrow('listed only once');
+    expect(() => makeNodes([voter('a')], ['a'])).toThrow('listed only once');
     for (const weight of [0, 2])
-      expect(() => makeMembers([{ ...voter('a'), weight }])).toThrow('exactly one vote');
-    expect(makeMembers([voter('b'), voter('a')], ['d', 'c'])).toEqual(
-      makeMembers([voter('a'), voter('b')], ['c', 'd']),
+      expect(() => makeNodes([{ ...voter('a'), weight }])).toThrow('exactly one vote');
+    expect(makeNodes([voter('b'), voter('a')], ['d', 'c'])).toEqual(
+      makeNodes([voter('a'), voter('b')], ['c', 'd']),
     );
   });
 });

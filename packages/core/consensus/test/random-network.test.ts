@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { seeded } from '../../../../test/scripted/seeded.ts';
-import { bootstrapState, emptyState, makeMembers, voter } from '../src/index.ts';
+import { bootstrapState, emptyState, makeNodes, voter } from '../src/index.ts';
 import { type FaultPlan, FaultyWorld } from './support/faulty-world.ts';
 
 const seedCount = Number(process.env.HOLDFAST_SEEDS ?? 200);
@@ -28,7 +28,7 @@ function drawPlan(seed: number): FaultPlan {
 function runSeed(seed: number): FaultyWorld {
   const world = new FaultyWorld(seed, drawPlan(seed));
   const names = ['a', 'b', 'c', 'd', 'e'].slice(0, 3 + (seed % 3));
-  const start = bootstrapState(makeMembers(names.map((name, at) => voter(name, at === 2 && seed % 5 === 0))));
+  const start = bootstrapState(makeNodes(names.map((name, at) => voter(name, at === 2 && seed % 5 === 0))));
   for (const name of names) world.add(name, start);
   world.add('x', emptyState());
   world.run(20_000);

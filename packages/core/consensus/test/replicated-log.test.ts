@@ -3,7 +3,7 @@ import {
   bootstrapState,
   type Entry,
   forceRecovery,
-  makeMembers,
+  makeNodes,
   newestMembers,
   type OutboundMessage,
   voter,
@@ -16,7 +16,7 @@ function command(index: number, term: number, bytes = 10): Entry {
 }
 
 function list(index: number, term: number, ...names: string[]): Entry {
-  const members = makeMembers(names.map((name) => voter(name)));
+  const members = makeNodes(names.map((name) => voter(name)));
   return { index, term, kind: 'voters', payload: { members, note: { reason: 'demote' } }, bytes: 64 };
 }
 
@@ -115,7 +115,7 @@ describe('persisting before sending (rule 3)', () => {
 
 describe('forced recovery (rule 10)', () => {
   it('accepts only a voter or a learner as the survivor', () => {
-    const state = bootstrapState(makeMembers([voter('a'), voter('b')]));
+    const state = bootstrapState(makeNodes([voter('a'), voter('b')]));
     const decision = { survivor: 'x', epoch: 2, operator: 'somebody', reason: 'fire' };
     expect(() => forceRecovery(state, decision)).toThrow('must be a voter or learner');
     const after = forceRecovery(state, { ...decision, survivor: 'a' });
@@ -123,10 +123,10 @@ describe('forced recovery (rule 10)', () => {
     expect(after.entries.at(-1)?.payload).toMatchObject({
       note: { reason: 'forced', details: { operator: 'somebody', barred: ['b'], possibleLoss: true } },
     });
-    const left = forceRecovery(bootstrapState(makeMembers([voter('b')], ['a'])), {
+    const left = forceRecovery(bootstrapState(makeNodes([voter('b')], ['a'])), {
       ...decision,
       survivor: 'a',
     });
-    expect(newestMembers(left)).toEqual(makeMembers([voter('a')]));
+    expect(newestMembers(left)).toEqual(makeNodes([voter('a')]));
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   emptyState,
-  makeMembers,
+  makeNodes,
   mergePledges,
   type PersistentState,
   type Pledge,
@@ -11,7 +11,7 @@ import { toEntry } from '../src/persistent-state.ts';
 import { findRollback, startPosition } from '../src/pledge.ts';
 import { ReplicatedLog } from '../src/replicated-log.ts';
 
-const members = makeMembers(['a', 'b', 'c'].map((name) => voter(name)));
+const members = makeNodes(['a', 'b', 'c'].map((name) => voter(name)));
 const note = { reason: 'bootstrap' };
 
 /** Returns a persistent state whose log entries have the given terms. */

@@ -4,13 +4,13 @@ import {
   Consensus,
   emptyState,
   type Message,
-  makeMembers,
+  makeNodes,
   type Outputs,
   voter,
 } from '../src/index.ts';
 import { SnapshotParts } from '../src/snapshot-parts.ts';
 
-const members = makeMembers([voter('a'), voter('b')]);
+const members = makeNodes([voter('a'), voter('b')]);
 const text = JSON.stringify(Array.from({ length: 40 }, (_, at) => `value ${at} é 🔥`));
 
 function part(of: string, at: number, term = 2, partChars = 50): Extract<Message, { type: 'snapshot-part' }> {
@@ -90,7 +90,7 @@ describe('a snapshot sent in parts', () => {
   });
 
   it('replaces the large entries that it covers, which are not retained in the log', () => {
-    const core = new Consensus({ self: 'a' }, bootstrapState(makeMembers([voter('a')])), () => 0.5, 0);
+    const core = new Consensus({ self: 'a' }, bootstrapState(makeNodes([voter('a')])), () => 0.5, 0);
     const drainOutputs = () => {
       while (core.hasOutputs()) {
         const { persist } = core.takeOutputs();

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { seeded } from '../../../../test/scripted/seeded.ts';
-import { bootstrapState, makeMembers, voter } from '../src/index.ts';
+import { bootstrapState, makeNodes, voter } from '../src/index.ts';
 import type { FaultPlan } from './support/faulty-world.ts';
 import { type LeftOut, TwoVoterWorld } from './support/two-voter-world.ts';
 
@@ -26,7 +26,7 @@ function drawPlan(seed: number): FaultPlan {
 
 function runSeed(seed: number, leftOut: LeftOut, hasObjects: boolean): TwoVoterWorld {
   const world = new TwoVoterWorld(seed, drawPlan(seed), leftOut, hasObjects);
-  const start = bootstrapState(makeMembers([voter('a'), voter('b')]));
+  const start = bootstrapState(makeNodes([voter('a'), voter('b')]));
   for (const name of ['a', 'b']) world.add(name, start);
   world.run(40_000);
   world.heal();

@@ -1,7 +1,7 @@
 import { AT_ONCE_CHARS, type ReadSnapshot, readSnapshot, refusal } from '@holdfast/cluster-state';
 import type { HoldfastError, RevisionedConfiguration } from '@holdfast/model';
 import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/ports';
-import type { AuditRecord, PageAuthority, PageToken, StatusReport } from '@holdfast/protocol';
+import type { AuditRecord, DashboardAuthority, DashboardToken, StatusReport } from '@holdfast/protocol';
 import { FIRST_RECORD_KEY, type FirstRecord } from './first-record.ts';
 import { BOOT_KEY, bootRecord } from './incarnations/boot-record.ts';
 import {
@@ -21,7 +21,7 @@ import { RunningNode } from './running-node.ts';
 const INCARNATION_KEY = 'incarnation';
 /** How long a boot waits for the disk to accept the incarnation before it continues offline. Milliseconds. */
 const OFFLINE_AFTER_MS = 1000;
-const NO_HOLDERS: NodeInspection['holders'] = new Map();
+const NO_OWNERS: NodeInspection['owners'] = new Map();
 const NOTHING_REMEMBERED: NodeInspection['remembered'] = new Map();
 
 /** What a starting node has read from its store. */
@@ -131,7 +131,7 @@ export class ClusterNode {
       featureLevel: 1,
       stateHash: '',
       authority: false,
-      holders: NO_HOLDERS,
+      owners: NO_OWNERS,
       voters: [],
       votersCommitted: false,
       pledge: undefined,
@@ -160,12 +160,12 @@ export class ClusterNode {
   }
 
   /** Returns the dashboard access tokens, as applied on this node. */
-  dashboardTokens(): readonly PageToken[] {
+  dashboardTokens(): readonly DashboardToken[] {
     return this.#running?.dashboardTokens() ?? [];
   }
 
   /** Returns the CA that signs dashboard certificates, or undefined if this node knows of none. */
-  dashboardAuthority(): PageAuthority | undefined {
+  dashboardAuthority(): DashboardAuthority | undefined {
     return this.#running?.dashboardAuthority();
   }
 

@@ -15,7 +15,7 @@ import {
   unconditionalBlocks,
 } from '@holdfast/model';
 import { notBehindFabric } from '@holdfast/planning';
-import type { FenceMetadataCache } from './member/fence-metadata-cache.ts';
+import type { FenceMetadataCache } from './local/fence-metadata-cache.ts';
 import type { Replica } from './replicated/replica.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { MemberContact } from '@holdfast/protocol';
+import type { NodeContact } from '@holdfast/protocol';
 
 /** Key of the record that initializes a node's store. The daemon writes it once; the node never changes it. */
 export const FIRST_RECORD_KEY = 'member';
@@ -15,5 +15,5 @@ export interface FirstRecord {
   readonly name: string;
   readonly peerId: string;
   /** Nodes to connect to until the member list has been read from the log. Includes this node. */
-  readonly members: readonly MemberContact[];
+  readonly members: readonly NodeContact[];
 }

@@ -14,8 +14,8 @@ export { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
 export * from './io.ts';
 export type { DrainSources, Respond } from './leader/drains.ts';
 export type { Leadership } from './leader/leadership.ts';
-export { unlockCommands } from './leader/members/shutdown-locks.ts';
-export { demotionProblem } from './leader/members/voter-reconciler.ts';
+export { unlockCommands } from './leader/nodes/shutdown-locks.ts';
+export { demotionProblem } from './leader/nodes/voter-reconciler.ts';
 export {
   clearFailures,
   historyIdsOf,

@@ -246,7 +246,7 @@ export interface NodeInspection {
   /** Whether this node may start resources now (rule 6 and the lease of rule 5). */
   readonly authority: boolean;
   /** Per exclusive instance, the nodes and incarnations that may be running it according to the log. */
-  readonly holders: ReadonlyMap<string, readonly { readonly node: string; readonly incarnation: number }[]>;
+  readonly owners: ReadonlyMap<string, readonly { readonly node: string; readonly incarnation: number }[]>;
   /** Returns the cluster's time at a time of the monotonic clock. Absent during startup. */
   timeAt?(nowMs: number): number;
   readonly voters: readonly string[];

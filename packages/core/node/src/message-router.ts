@@ -8,9 +8,9 @@ import type { StatusPublisher } from '@holdfast/status';
 import type { LeaseGranter } from './authority/lease-granter.ts';
 import type { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { LeaderRole } from './leader/leader-role.ts';
-import type { LocalMember } from './member/local-member.ts';
-import type { MemberList } from './member-list.ts';
+import type { LocalNode } from './local/local-node.ts';
 import type { Uses } from './node-context.ts';
+import type { NodeList } from './node-list.ts';
 import type { ClientRequests, LeaderRequests } from './request-handlers.ts';
 import type { ShutdownController } from './shutdown-controller.ts';
 
@@ -42,7 +42,7 @@ function isSupport({ type }: Message): boolean {
 
 /** The components that receive messages. */
 export interface Recipients {
-  readonly member: LocalMember;
+  readonly member: LocalNode;
   readonly failover: LocalFailover;
   readonly fenceService: FenceService;
   readonly leases: LeaseGranter;
@@ -50,7 +50,7 @@ export interface Recipients {
   readonly api: LeaderRequests;
   readonly statusPublisher: StatusPublisher;
   readonly rollback: RollbackDetector;
-  readonly members: MemberList;
+  readonly members: NodeList;
   readonly leaderRole: LeaderRole;
   readonly shutdown: ShutdownController;
   /** Returns true while this node is cutting itself off from a stalled peer, or its peers off from itself. */

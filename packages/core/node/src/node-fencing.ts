@@ -1,5 +1,5 @@
 import { FenceService } from '@holdfast/fencing';
-import type { FenceExecutor } from './member/fence-executor.ts';
+import type { FenceExecutor } from './local/fence-executor.ts';
 import type { NodeContext } from './node-context.ts';
 
 /** Connects a node's one fencing service, which serves the leader and the tiebreaker. */

@@ -6,12 +6,12 @@ import { LeaseGranter } from './authority/lease-granter.ts';
 import { StallResponse } from './authority/stall-response.ts';
 import { RollbackDetector } from './incarnations/rollback-detector.ts';
 import { LeaderRole } from './leader/leader-role.ts';
-import { LocalMember } from './member/local-member.ts';
-import { MemberList } from './member-list.ts';
+import { LocalNode } from './local/local-node.ts';
 import { MembershipDriver } from './membership-driver.ts';
 import { MessageRouter } from './message-router.ts';
 import { readOnly } from './node-context.ts';
 import { createFenceService } from './node-fencing.ts';
+import { NodeList } from './node-list.ts';
 import { createContext, type RunningNodeInit } from './node-services.ts';
 import { NodeView } from './node-view.ts';
 import type { Outbox } from './outbox.ts';
@@ -36,7 +36,7 @@ export function createParts(init: RunningNodeInit) {
     incarnation,
     persist: (batch) => persist(batch, () => undefined),
   });
-  const member: LocalMember = new LocalMember(context, { runner, memory, bootSince: init.bootSince });
+  const member: LocalNode = new LocalNode(context, { runner, memory, bootSince: init.bootSince });
   const fenceService = createFenceService(context, member.fences);
   const tieBreak: TieBreak = new TieBreak(context, { runner, member, fenceService });
   const failover = new LocalFailover(context, { runner, member });
@@ -65,7 +65,7 @@ export function createParts(init: RunningNodeInit) {
     observe: (report) => outbox.emit({ kind: 'status', report }),
   });
   const suspicion = new LeaderSuspicion(context);
-  const members = new MemberList(context, first);
+  const members = new NodeList(context, first);
   const shutdown = new ShutdownController(context, {
     member,
     raiseIncarnation: init.raiseIncarnation,

@@ -1,7 +1,7 @@
 import { findVoter } from '@holdfast/consensus';
 import type { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { NodeInspection } from './io.ts';
-import type { LocalMember } from './member/local-member.ts';
+import type { LocalNode } from './local/local-node.ts';
 import type { Uses } from './node-context.ts';
 
 type Context = Uses<'options' | 'replica' | 'incarnation' | 'clock' | 'nowMs'>;
@@ -9,13 +9,13 @@ type Context = Uses<'options' | 'replica' | 'incarnation' | 'clock' | 'nowMs'>;
 /** A live view of a running node. Properties are read on access, so obtaining the view costs nothing. */
 export class NodeView implements NodeInspection {
   readonly #context: Context;
-  readonly #member: LocalMember;
+  readonly #member: LocalNode;
   readonly #rollback: RollbackDetector;
   #votersOf: unknown;
   #voterNames: readonly string[] = [];
   #votes = false;
 
-  constructor(context: Context, member: LocalMember, rollback: RollbackDetector) {
+  constructor(context: Context, member: LocalNode, rollback: RollbackDetector) {
     this.#rollback = rollback;
     this.#context = context;
     this.#member = member;
@@ -68,8 +68,8 @@ export class NodeView implements NodeInspection {
     return !this.#rollback.isOutdated && this.#member.startsRefused(this.#context.nowMs) === null;
   }
 
-  get holders(): NodeInspection['holders'] {
-    return this.#context.replica.state.holders;
+  get owners(): NodeInspection['owners'] {
+    return this.#context.replica.state.owners;
   }
 
   timeAt(nowMs: number): number {

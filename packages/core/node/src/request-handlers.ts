@@ -3,14 +3,14 @@ import type { ApiRequest, ApiResponse, ReadIndexRequest } from '@holdfast/protoc
 import type { StatusPublisher } from '@holdfast/status';
 import type { CreateDrains, Respond } from './leader/drains.ts';
 import type { Leadership } from './leader/leadership.ts';
-import type { LocalMember } from './member/local-member.ts';
+import type { LocalNode } from './local/local-node.ts';
 import type { NodeContext } from './node-context.ts';
 import type { ShutdownController } from './shutdown-controller.ts';
 import type { TieBreak } from './tie/tie-break.ts';
 
 /** The components of a node that serve requests from local clients. */
 export interface LocalRequestParts {
-  readonly member: LocalMember;
+  readonly member: LocalNode;
   readonly tieBreak: TieBreak;
   readonly shutdown: ShutdownController;
   readonly statusPublisher: StatusPublisher;

@@ -4,9 +4,9 @@ import { PolicyEngineWarmup } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type {
   AuditRecord,
+  DashboardAuthority,
+  DashboardToken,
   Envelope,
-  PageAuthority,
-  PageToken,
   PeerMessage,
   StatusReport,
 } from '@holdfast/protocol';
@@ -15,7 +15,7 @@ import { ObjectStoreMonitor } from './authority/object-store-monitor.ts';
 import { guarded } from './error-boundaries.ts';
 import type { NodeInput, NodeInspection } from './io.ts';
 import { LeaderPlacement } from './leader/leader-placement.ts';
-import { Founder } from './leader/members/founder.ts';
+import { Founder } from './leader/nodes/founder.ts';
 import { LifecycleDriver } from './lifecycle/lifecycle-driver.ts';
 import { readOnly } from './node-context.ts';
 import { createParts, type NodeParts } from './node-parts.ts';
@@ -248,11 +248,11 @@ export class RunningNode {
     return this.#context.replica.state.audits.records;
   }
 
-  dashboardTokens(): readonly PageToken[] {
+  dashboardTokens(): readonly DashboardToken[] {
     return this.#context.replica.state.dashboardTokens.list;
   }
 
-  dashboardAuthority(): PageAuthority | undefined {
+  dashboardAuthority(): DashboardAuthority | undefined {
     return this.#context.replica.state.dashboardTokens.authority;
   }
 

@@ -1,10 +1,10 @@
-import { hasExited, type MemberRecord, unconfirmedNodes } from '@holdfast/cluster-state';
+import { hasExited, type NodeRecord, unconfirmedNodes } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
 import type { HoldfastError } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import { majorityContactMs } from './authority/majority-contact.ts';
-import type { LocalMember } from './member/local-member.ts';
-import { stopOrDemoteTimeout } from './member/stop-timeout.ts';
+import type { LocalNode } from './local/local-node.ts';
+import { stopOrDemoteTimeout } from './local/stop-timeout.ts';
 import type { Uses } from './node-context.ts';
 
 type Context = Uses<
@@ -29,7 +29,7 @@ const STOP_ALL_MS = 60_000;
 /** Drives the daemon to its exit: on shutdown, on shutdown timeout, or when it is fenced or excluded. */
 export class ShutdownController {
   readonly #context: Context;
-  readonly #member: LocalMember;
+  readonly #member: LocalNode;
   /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had a higher incarnation. */
   readonly #raiseIncarnation: (to: number) => void;
   /** Returns true while an excluded node must stay, to mark its store and notify its peers. */
@@ -43,7 +43,7 @@ export class ShutdownController {
 
   constructor(
     context: Context,
-    parts: { member: LocalMember; raiseIncarnation: (to: number) => void; isAnnouncing: () => boolean },
+    parts: { member: LocalNode; raiseIncarnation: (to: number) => void; isAnnouncing: () => boolean },
   ) {
     this.#context = context;
     this.#member = parts.member;
@@ -152,7 +152,7 @@ export class ShutdownController {
     const { facts, state } = this.#context.replica;
     let sumMs = 0;
     for (const [id, { exclusive }] of facts.primitives)
-      if (!exclusive || state.holders.has(id)) sumMs += stopOrDemoteTimeout(this.#context, id, 'stop').ms;
+      if (!exclusive || state.owners.has(id)) sumMs += stopOrDemoteTimeout(this.#context, id, 'stop').ms;
     return sumMs;
   }
 
@@ -187,7 +187,7 @@ export class ShutdownController {
   /** Returns the nodes that may run resources. One that exits cleanly without being released has stopped its own. */
   #unconfirmed(): string[] {
     const { replica, options, maintenanceScope } = this.#context;
-    const hasStopped = (record: MemberRecord) =>
+    const hasStopped = (record: NodeRecord) =>
       record.name === options.name
         ? record.status !== 'left'
         : record.status === 'admitted' && hasExited(this.#context, record);

@@ -1,7 +1,7 @@
 import { STARTING } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
 import type { NodeOutput } from './io.ts';
-import type { LocalMember } from './member/local-member.ts';
+import type { LocalNode } from './local/local-node.ts';
 import type { Uses } from './node-context.ts';
 
 type Parts = Uses<'replica' | 'timing' | 'fenceRuns' | 'nowMs'>;
@@ -12,11 +12,11 @@ type Parts = Uses<'replica' | 'timing' | 'fenceRuns' | 'nowMs'>;
  */
 export class StepInvariants {
   readonly #parts: Parts;
-  readonly #member: LocalMember;
+  readonly #member: LocalNode;
   readonly #tie: { readonly isOrdering: boolean };
   #last = { term: 0, commitIndex: 0, appliedIndex: 0 };
 
-  constructor(parts: Parts, member: LocalMember, tie: { readonly isOrdering: boolean }) {
+  constructor(parts: Parts, member: LocalNode, tie: { readonly isOrdering: boolean }) {
     this.#parts = parts;
     this.#member = member;
     this.#tie = tie;

@@ -1,7 +1,7 @@
 import type { TimedPart } from '@holdfast/cluster-state';
 import { NEVER } from '@holdfast/ports';
 import { isSameTiming, type MemberTiming, timingFor } from '@holdfast/protocol';
-import type { LocalMember } from './member/local-member.ts';
+import type { LocalNode } from './local/local-node.ts';
 import type { Uses } from './node-context.ts';
 import { consensusOptions, deriveTiming, toleranceOf } from './timing.ts';
 
@@ -16,13 +16,13 @@ type Context = Uses<
  */
 export class TimingFollower implements TimedPart {
   readonly #context: Context;
-  readonly #member: LocalMember;
+  readonly #member: LocalNode;
   #inForce: MemberTiming;
   #toleranceMs = 0;
   #hasS3Tiebreaker = false;
   #secondStepMs = NEVER;
 
-  constructor(context: Context, member: LocalMember) {
+  constructor(context: Context, member: LocalNode) {
     this.#context = context;
     this.#member = member;
     this.#inForce = context.options;

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { setClusterMaintenance } from '@holdfast/formats';
-import { CrmCluster, FENCING, joinMember, NODES } from '@holdfast/in-memory-cluster';
+import { CrmCluster, FENCING, joinNode, NODES } from '@holdfast/in-memory-cluster';
 import { clockSkews, warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
@@ -151,7 +151,7 @@ test.each([HOUR_MS, -5 * YEAR_MS])('two nodes that start %d ms apart find the ri
 test('a node that joins with a wrong clock takes the time of the cluster', () => {
   const cluster = new CrmCluster(WEB, TWO);
   cluster.wallOffsets.set('n3', -HOUR_MS);
-  joinMember(cluster, 'n1', 'n3', NODES);
+  joinNode(cluster, 'n1', 'n3', NODES);
   cluster.run(2000);
   expect(errorOn(cluster, 'n3')).toBe(0);
 });

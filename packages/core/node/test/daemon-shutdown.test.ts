@@ -75,7 +75,7 @@ describe('a daemon that is stopped in maintenance', () => {
       world.run(5000);
       expect(world.where('web')).toEqual(['n3']);
       expect(world.trail.filter((line) => line.endsWith(' web'))).toEqual([]);
-      expect(world.host('n3').node?.inspect().holders.get('web')).toMatchObject([{ node: 'n3' }]);
+      expect(world.host('n3').node?.inspect().owners.get('web')).toMatchObject([{ node: 'n3' }]);
     },
   );
 });

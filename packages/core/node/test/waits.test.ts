@@ -1,6 +1,6 @@
 import { CrmCluster, FENCING, service } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
-import { type AbsentPeer, graceOf } from '../src/leader/members/grace-periods.ts';
+import { type AbsentPeer, graceOf } from '../src/leader/nodes/grace-periods.ts';
 import { CLAIM_MS, deriveTiming } from '../src/timing.ts';
 
 const DEFAULTS = { heartbeatIntervalMs: 200, detectionTimeoutMs: 1000 };

@@ -1,4 +1,4 @@
-import type { PageAuthority, PageToken } from '@holdfast/protocol';
+import type { DashboardAuthority, DashboardToken } from '@holdfast/protocol';
 import type { ReplicatedCommand } from '@holdfast/protocol/log';
 
 /** Maximum number of dashboard tokens. */
@@ -6,8 +6,8 @@ export const MAX_TOKENS = 200;
 
 /** The fields of a snapshot. They keep the spelling "page", which earlier versions have stored. */
 export interface StoredCredentials {
-  readonly pageTokens?: readonly PageToken[];
-  readonly pageAuthority?: PageAuthority;
+  readonly pageTokens?: readonly DashboardToken[];
+  readonly pageAuthority?: DashboardAuthority;
 }
 
 type DashboardCommand = Extract<
@@ -17,12 +17,12 @@ type DashboardCommand = Extract<
 
 /** The dashboard's access tokens and CA. They are replicated, so that they survive the loss of any node. */
 export class DashboardCredentials {
-  #tokens: readonly PageToken[] = [];
+  #tokens: readonly DashboardToken[] = [];
 
   /** The CA that signs dashboard certificates; undefined if there is none yet. */
-  authority: PageAuthority | undefined;
+  authority: DashboardAuthority | undefined;
 
-  get list(): readonly PageToken[] {
+  get list(): readonly DashboardToken[] {
     return this.#tokens;
   }
 
@@ -32,13 +32,13 @@ export class DashboardCredentials {
   }
 
   /** Returns the CA if it may still sign at the given time. */
-  authorityAt(atMs: number): PageAuthority | undefined {
+  authorityAt(atMs: number): DashboardAuthority | undefined {
     const { authority } = this;
     return authority && authority.signsUntilMs > atMs ? authority : undefined;
   }
 
   /** Applies a command and returns the result for the client. */
-  apply(command: DashboardCommand): PageAuthority | 'void' | null {
+  apply(command: DashboardCommand): DashboardAuthority | 'void' | null {
     if (command.kind === 'pageAuthority') {
       // Two nodes may have proposed a CA at once. Keep the first, so that browsers need to trust only one.
       this.authority = this.authorityAt(command.atMs) ?? command.authority;
@@ -54,7 +54,7 @@ export class DashboardCredentials {
   }
 
   /** Adds a token, and drops those that have expired by `atMs`, the timestamp of the log entry. */
-  add(token: PageToken, atMs: number): void {
+  add(token: DashboardToken, atMs: number): void {
     const left = this.#tokens.filter(({ id, expiresAtMs }) => id !== token.id && expiresAtMs > atMs);
     const sorted = [...left, token].sort((a, b) => b.expiresAtMs - a.expiresAtMs);
     this.#tokens = sorted.slice(0, MAX_TOKENS);

@@ -103,7 +103,7 @@ export class MigrationHolds {
     const { state, facts } = this.#context.replica;
     const found = new Map<string, string>();
     for (const { instance, target, progress } of this.#attempts(state.ownershipRecords.arriving)) {
-      const isExpected = state.holders.get(instance)?.some(({ node }) => node === target);
+      const isExpected = state.owners.get(instance)?.some(({ node }) => node === target);
       const isPresent = state.members.get(target)?.status === 'admitted' && this.#reports.get(target);
       if (
         isExpected &&
@@ -119,7 +119,7 @@ export class MigrationHolds {
   #findFailures(): FailedMigration[] {
     const { state, facts } = this.#context.replica;
     const open = new Map(openMigrations(state));
-    return [...this.#attempts(state.holders.keys())]
+    return [...this.#attempts(state.owners.keys())]
       .filter(({ progress }) => progress === 'stayed')
       .map(({ instance, source, target, key }) => ({
         instance,
@@ -136,7 +136,7 @@ export class MigrationHolds {
   *#attempts(instances: Iterable<string>) {
     for (const instance of instances) {
       if (!this.#context.replica.facts.isExclusive(instance)) continue;
-      for (const { node: source, incarnation } of this.#context.replica.state.holders.get(instance) ?? []) {
+      for (const { node: source, incarnation } of this.#context.replica.state.owners.get(instance) ?? []) {
         const history = this.#reports.current(source, incarnation)?.histories.get(instance);
         const { migrateTarget: target, callId } = migrateToOf(history) ?? {};
         if (target === undefined) continue;

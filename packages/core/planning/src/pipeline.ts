@@ -1,6 +1,6 @@
 import {
   asNeverRan,
-  type MemberRecord,
+  type NodeRecord,
   neverRan,
   type ReadOnlyLeader,
   type ReplicatedState,
@@ -19,7 +19,7 @@ import {
 import { absenceHolds } from './engine-input/absent-nodes.ts';
 import { withAgentMissingFailures, withGrantedRole } from './engine-input/agent-missing-probes.ts';
 import { type ClusterViewOptions, clusterView } from './engine-input/cluster-view.ts';
-import { coldMoves, withDerivedOptions, withMembers } from './engine-input/derived-configuration.ts';
+import { coldMoves, withDerivedOptions, withNodes } from './engine-input/derived-configuration.ts';
 import type { FailedProbes } from './engine-input/failed-probes.ts';
 import {
   readinessRestrictions,
@@ -36,9 +36,9 @@ import {
   withRemoved,
 } from './engine-input/removed-resources.ts';
 import { withShutdownLocks } from './engine-input/shutdown-locks.ts';
-import type { StalledMembers } from './engine-input/stalled-members.ts';
+import type { StalledNodes } from './engine-input/stalled-nodes.ts';
 import type { StopFencings } from './engine-input/stop-fencings.ts';
-import { withoutProbeWaits } from './engine-input/unprobed-members.ts';
+import { withoutProbeWaits } from './engine-input/unprobed-nodes.ts';
 import { withUnfencing } from './engine-input/with-unfencing.ts';
 import { withoutUnsupported } from './engine-input/without-unsupported.ts';
 import { independentPart, ResourceFamilies } from './graph/independent-part.ts';
@@ -59,7 +59,7 @@ export interface InputSources extends ClusterViewOptions {
   readonly arrivals?: ReadOnlyLeader['arrivals'];
   /** The nodes that have rejoined and can take no resources yet. */
   readonly beingProbed?: readonly string[];
-  readonly stalled?: Pick<StalledMembers, 'bans'>;
+  readonly stalled?: Pick<StalledNodes, 'bans'>;
   readonly migrations?: Pick<MigrationHolds, 'bans'>;
   readonly stopFencings?: Pick<StopFencings, 'show'>;
 }
@@ -81,7 +81,7 @@ export interface GraphSources {
 }
 
 type Step<Value, Sources> = (value: Value, sources: Sources) => Value;
-type NodeSources = InputSources & { readonly member: MemberRecord; readonly entry: ReportedState };
+type NodeSources = InputSources & { readonly member: NodeRecord; readonly entry: ReportedState };
 type ConfigurationSources = InputSources & { readonly removed: ReadonlyMap<string, ActiveRetired> };
 
 /** Adjusts the histories that an admitted node has reported. */
@@ -108,7 +108,7 @@ const CONFIGURATION_STEPS: readonly Step<Configuration, ConfigurationSources>[] 
     withoutProbesOfRenamed(configuration, removed, state, reports),
   (configuration, { fencing, unfences }) =>
     fencing ? withUnfencing(configuration, unfences) : configuration,
-  withMembers,
+  withNodes,
   withDerivedOptions,
   (configuration, { state }) => withUnitStopTimeout(configuration, state.featureLevel),
 ];

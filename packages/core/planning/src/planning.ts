@@ -16,11 +16,11 @@ import type { PolicyAnswer } from './answer/policy-answer.ts';
 import { assuming } from './engine-input/cluster-view.ts';
 import { FailedProbes } from './engine-input/failed-probes.ts';
 import { withRestrictions } from './engine-input/node-restrictions.ts';
-import { StalledMembers } from './engine-input/stalled-members.ts';
+import { StalledNodes } from './engine-input/stalled-nodes.ts';
 import { StopFencings } from './engine-input/stop-fencings.ts';
 import { TrackedInstances } from './engine-input/tracked-instances.ts';
 import { notifyingInstances, UnannouncedLosses } from './engine-input/unannounced-losses.ts';
-import { isNonBlockingProbe, nodesBeingProbed } from './engine-input/unprobed-members.ts';
+import { isNonBlockingProbe, nodesBeingProbed } from './engine-input/unprobed-nodes.ts';
 import { againstRepeating, MigrationHolds } from './migration-holds.ts';
 import { engineInput, executableGraph, type InputSources } from './pipeline.ts';
 import { DelayedRestarts } from './schedule/delayed-restarts.ts';
@@ -39,7 +39,7 @@ export class Planning {
   readonly migrations: MigrationHolds;
   readonly failedProbes: FailedProbes;
   readonly restarts: DelayedRestarts;
-  readonly stalled: StalledMembers;
+  readonly stalled: StalledNodes;
   readonly unannounced: UnannouncedLosses;
   readonly stopFencings: StopFencings;
   /** Nodes on which the newest transition places nothing because they are still being probed. */
@@ -55,7 +55,7 @@ export class Planning {
     this.migrations = new MigrationHolds(context, leader.reports);
     this.failedProbes = new FailedProbes(context, leader.reports, this.#tracked);
     this.restarts = new DelayedRestarts(context, leader.reports);
-    this.stalled = new StalledMembers(context);
+    this.stalled = new StalledNodes(context);
     this.unannounced = new UnannouncedLosses(context);
     this.stopFencings = new StopFencings(context, leader.reports);
   }

@@ -31,7 +31,7 @@ import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { guaranteeError } from './guarantee-error.ts';
 import { JoinHandler } from './join-handler.ts';
 import { maskedValueError } from './masked-value-error.ts';
-import { MemberChanges } from './member-changes.ts';
+import { NodeChanges } from './node-changes.ts';
 import { protectedDeletionError } from './protected-deletions.ts';
 import { operationsOf, secretReferenceError } from './secret-reference-error.ts';
 import { sharedDataError } from './shared-data-error.ts';
@@ -48,14 +48,14 @@ import { VoteRequests } from './vote-requests.ts';
 
 /** Handles the requests that need the leader. Every request gets a response; a write gets it after commit. */
 export class LeaderApi {
-  readonly #members: MemberChanges;
+  readonly #members: NodeChanges;
   readonly #votes: VoteRequests;
   readonly #timing: TimingRequests;
   readonly #joins: JoinHandler;
   readonly #context: NodeContext;
 
   constructor(context: NodeContext) {
-    this.#members = new MemberChanges(context);
+    this.#members = new NodeChanges(context);
     this.#votes = new VoteRequests(context);
     this.#timing = new TimingRequests(context);
     this.#joins = new JoinHandler(context);

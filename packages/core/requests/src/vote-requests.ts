@@ -1,8 +1,7 @@
-import { type MemberRecord, refusal } from '@holdfast/cluster-state';
+import { type NodeRecord, refusal } from '@holdfast/cluster-state';
 import { findVoter } from '@holdfast/consensus';
 import { matchNodeName } from '@holdfast/model';
-import type { NodeContext, Respond } from '@holdfast/node';
-import { authorshipOf, demotionProblem } from '@holdfast/node';
+import { authorshipOf, demotionProblem, type NodeContext, type Respond } from '@holdfast/node';
 import type { ApiRequest, MemberVoteAnswer } from '@holdfast/protocol';
 import { commitResponse } from './commit-response.ts';
 
@@ -62,7 +61,7 @@ export class VoteRequests {
     }
   }
 
-  #problem(record: MemberRecord, voter: boolean): string | undefined {
+  #problem(record: NodeRecord, voter: boolean): string | undefined {
     const { consensus, state } = this.#context.replica;
     const { name, status, witness, outdated, leaving } = record;
     if (state.stopAll) return 'the whole cluster is being stopped';

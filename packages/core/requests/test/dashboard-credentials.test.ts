@@ -1,5 +1,5 @@
 import { bootCluster, InMemoryWorld } from '@holdfast/in-memory-cluster';
-import type { ApiRequest, PageAuthority, PageToken } from '@holdfast/protocol';
+import type { ApiRequest, DashboardAuthority, DashboardToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../../cluster-state/src/replicated/replicated-state.ts';
 import { readSnapshot } from '../../cluster-state/src/replicated/snapshot-data.ts';
@@ -7,7 +7,7 @@ import type { NodeContext } from '../../node/src/node-context.ts';
 import { dashboardTokenCommand } from '../src/dashboard-token-changes.ts';
 
 const by = { user: 'ann', host: 'n1', command: 'holdfast dashboard token' };
-const tokenOf = (id: string, expiresAtMs = 1000): PageToken => ({
+const tokenOf = (id: string, expiresAtMs = 1000): DashboardToken => ({
   id,
   name: 'bob',
   roles: ['viewer'],
@@ -95,7 +95,7 @@ describe('dashboard tokens', () => {
 });
 
 describe('the dashboard CA', () => {
-  const authority = (key: string, signsUntilMs = 1e15): PageAuthority => ({
+  const authority = (key: string, signsUntilMs = 1e15): DashboardAuthority => ({
     certificate: 'c',
     key,
     names: ['10.0.0.1'],

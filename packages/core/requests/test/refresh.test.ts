@@ -163,10 +163,10 @@ test('a cleanup does not hide the promoted instance of a unique clone from a lat
   world.run(500);
   world.boot('n1');
   world.run(15_000);
-  const holders = () => world.leader()?.node?.inspect().holders.get('db#promoted')?.length;
-  expect([holders(), world.leader()?.name]).not.toContain('n1');
+  const owners = () => world.leader()?.node?.inspect().owners.get('db#promoted')?.length;
+  expect([owners(), world.leader()?.name]).not.toContain('n1');
   world.request('n2', { kind: 'cleanup', resource: 'all', origin: 'test' });
-  expect(world.run(3000, () => holders() !== 1)).toBe(false);
+  expect(world.run(3000, () => owners() !== 1)).toBe(false);
 });
 
 describe('a refresh of a promotable clone in maintenance mode', () => {

@@ -28,7 +28,7 @@ function isAvoided(
 ): boolean {
   if (!kept[0]?.answer.avoided?.some((each) => each.instance === resource && each.node === node))
     return false;
-  const owners = state.holders.get(resource) ?? [];
+  const owners = state.owners.get(resource) ?? [];
   return owners.length > 0 && owners.every((each) => each.node !== node);
 }
 

@@ -1,4 +1,4 @@
-import type { MemberRecord } from '@holdfast/cluster-state';
+import type { NodeRecord } from '@holdfast/cluster-state';
 import {
   type DeviceLevel,
   type FenceDevice,
@@ -33,7 +33,7 @@ export function longestFailover(view: StatusView): FailoverTime | undefined {
   return longest;
 }
 
-function failoverOf(view: StatusView, { name, watchdogMs }: MemberRecord): FailoverTime | undefined {
+function failoverOf(view: StatusView, { name, watchdogMs }: NodeRecord): FailoverTime | undefined {
   const { replica, timing, fenceSetup } = view;
   const { voters, object } = replica.consensus.members.members;
   const others = voters.filter((each) => each.name !== name);

@@ -271,7 +271,7 @@ export class LossForecaster {
     const versions = [
       state.configIndex,
       state.featureLevel,
-      state.memberVersion,
+      state.nodeVersion,
       reports.planVersion,
       hosts.health.version,
     ];

@@ -1,4 +1,4 @@
-import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
+import { bootCluster, fenceDevice, InMemoryWorld, joinNode, primitive } from '@holdfast/in-memory-cluster';
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 
@@ -106,7 +106,7 @@ describe('the status of one of two voters', () => {
 
 test('the status warns that one more loss stops the cluster while the witness is down', () => {
   const world = running();
-  joinMember(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
+  joinNode(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
   world.run(10_000, () => world.host('n1').node?.inspect().voters.length === 3);
   world.run(2000);
   for (const name of ['n1', 'n2']) expect(warningsAt(world, name)).not.toContain('votes');
@@ -173,7 +173,7 @@ describe('unsafe-recovery with two voters', () => {
     const taken = world.configure('n1', { options: block('true'), resources: [primitive('web')] });
     world.run(2000);
     expect(world.answers.get(taken)?.ok).toBe(true);
-    joinMember(world, 'n1', 'n2', ['n1', 'n2']);
+    joinNode(world, 'n1', 'n2', ['n1', 'n2']);
     world.run(10_000, () => world.host('n1').node?.inspect().voters.length === 2);
     expect(warningsAt(world, 'n1')).toContain('unsafe-recovery has no effect');
     const before = world.where('web');

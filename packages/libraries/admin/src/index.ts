@@ -81,17 +81,17 @@ export { requireSwitchover, switchOver, switchoverCosts } from './database/switc
 export {
   clearDirectory,
   type DevClusterRecord,
-  type DevMember,
+  type DevNode,
   type DevRecord,
   defaultDevDirectory,
   devDirectory,
   findMember,
   isSupervised,
-  layOutMembers,
+  layOutNodes,
   readDevRecord,
   refuseSecondCluster,
   writeDevRecord,
-  writeMemberConfiguration,
+  writeNodeConfiguration,
 } from './dev-cluster/dev-layout.ts';
 export { listMarkedProcesses, processStartTime, signalProcess } from './dev-cluster/marked-processes.ts';
 export { escapeForTerminal } from './escape-for-terminal.ts';

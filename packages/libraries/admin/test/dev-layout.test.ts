@@ -2,20 +2,20 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { layOutMembers, writeMemberConfiguration } from '../src/dev-cluster/dev-layout.ts';
+import { layOutNodes, writeNodeConfiguration } from '../src/dev-cluster/dev-layout.ts';
 
 function newMember() {
   const directory = mkdtempSync(join(tmpdir(), 'dev-layout-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const member = layOutMembers({ directory, nodes: 1, subnet: 1 })[0]!;
-  writeMemberConfiguration(member, {});
+  const member = layOutNodes({ directory, nodes: 1, subnet: 1 })[0]!;
+  writeNodeConfiguration(member, {});
   return member;
 }
 
 test('a restart keeps the settings that the user has added', () => {
   const member = newMember();
   writeFileSync(member.configFile, JSON.stringify({ name: 'other', logLevel: 'debug' }));
-  writeMemberConfiguration(member, {});
+  writeNodeConfiguration(member, {});
   expect(JSON.parse(readFileSync(member.configFile, 'utf8'))).toMatchObject({
     name: 'n1',
     logLevel: 'debug',
@@ -25,6 +25,6 @@ test('a restart keeps the settings that the user has added', () => {
 test('a settings file with a syntax error is reported, and not overwritten', () => {
   const member = newMember();
   writeFileSync(member.configFile, '{ "logLevel": ');
-  expect(() => writeMemberConfiguration(member, {})).toThrow('is not valid JSON');
+  expect(() => writeNodeConfiguration(member, {})).toThrow('is not valid JSON');
   expect(readFileSync(member.configFile, 'utf8')).toBe('{ "logLevel": ');
 });

@@ -11,6 +11,12 @@ import {
   type ControlApi,
   DATABASE_SETUP_TIMEOUT_MS,
   type DaemonReport,
+  type DashboardAuthority,
+  type DashboardAuthorityReport,
+  type DashboardTokenAnswer,
+  type DashboardTokenReport,
+  type DashboardTokenRequest,
+  type DashboardVisitor,
   type DevelopmentRequest,
   type DrillAnswer,
   type DrillRequest,
@@ -21,12 +27,6 @@ import {
   type InitRequest,
   type MachinesReport,
   outlastElection,
-  type PageAuthority,
-  type PageAuthorityReport,
-  type PageTokenAnswer,
-  type PageTokenReport,
-  type PageTokenRequest,
-  type PageVisitor,
   type PreviewAnswer,
   RELOAD_TIMEOUT_MS,
   type RecoverRequest,
@@ -240,40 +240,43 @@ export class ControlClient {
   }
 
   /** Lists the dashboard tokens. */
-  pageTokens(options?: CallOptions): Promise<readonly PageTokenReport[]> {
-    return this.#call('pageTokens', undefined, options);
+  dashboardTokens(options?: CallOptions): Promise<readonly DashboardTokenReport[]> {
+    return this.#call('dashboardTokens', undefined, options);
   }
 
   /** Creates a dashboard token, which is shown only once. @throws HoldfastError REQUEST_INVALID, ACCESS_DENIED */
-  addPageToken(body: Omit<PageTokenRequest, 'origin'>, options?: CallOptions): Promise<PageTokenAnswer> {
+  addDashboardToken(
+    body: Omit<DashboardTokenRequest, 'origin'>,
+    options?: CallOptions,
+  ): Promise<DashboardTokenAnswer> {
     const request = { ...body, origin: this.#origin };
-    return this.#call('addPageToken', request, options);
+    return this.#call('addDashboardToken', request, options);
   }
 
   /** Revokes a dashboard token. @throws HoldfastError NO_SUCH_OBJECT */
-  revokePageToken(id: string, options?: CallOptions): Promise<ResponseOf<'revokePageToken'>> {
-    return this.#call('revokePageToken', { id, origin: this.#origin }, options);
+  revokeDashboardToken(id: string, options?: CallOptions): Promise<ResponseOf<'revokeDashboardToken'>> {
+    return this.#call('revokeDashboardToken', { id, origin: this.#origin }, options);
   }
 
   /** Proposes a dashboard certificate authority (CA), and returns the one in effect. */
-  pageAuthority(proposed: PageAuthority, options?: CallOptions): Promise<PageAuthority> {
+  dashboardAuthority(proposed: DashboardAuthority, options?: CallOptions): Promise<DashboardAuthority> {
     const request = { ...proposed, origin: this.#origin };
-    return this.#call('pageAuthority', request, options);
+    return this.#call('dashboardAuthority', request, options);
   }
 
   /** Returns the dashboard CA without its private key, or null if there is none yet. */
-  pageAuthorityReport(options?: CallOptions): Promise<PageAuthorityReport | null> {
-    return this.#call('pageAuthorityReport', undefined, options);
+  dashboardAuthorityReport(options?: CallOptions): Promise<DashboardAuthorityReport | null> {
+    return this.#call('dashboardAuthorityReport', undefined, options);
   }
 
   /** Deletes the dashboard CA so that it is recreated. @throws HoldfastError NO_SUCH_OBJECT, REQUEST_INVALID */
-  endPageAuthority(options?: CallOptions): Promise<ResponseOf<'endPageAuthority'>> {
-    return this.#call('endPageAuthority', { origin: this.#origin }, options);
+  endDashboardAuthority(options?: CallOptions): Promise<ResponseOf<'endDashboardAuthority'>> {
+    return this.#call('endDashboardAuthority', { origin: this.#origin }, options);
   }
 
   /** Returns the dashboard user who owns this client's token. @throws HoldfastError SIGN_IN_REFUSED */
-  pageVisitor(options?: CallOptions): Promise<PageVisitor> {
-    return this.#call('pageVisitor', undefined, options);
+  dashboardVisitor(options?: CallOptions): Promise<DashboardVisitor> {
+    return this.#call('dashboardVisitor', undefined, options);
   }
 
   /** Creates a new cluster with this daemon as its first node. */

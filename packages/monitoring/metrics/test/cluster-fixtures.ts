@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import { revisionedConfiguration } from '@holdfast/model';
 import type { CopyReport, DaemonView, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import { parseLocalConfiguration } from '../../../programs/daemon/src/configuration/local-configuration.ts';
-import { DaemonMetrics, type MeasuredMember } from '../../../programs/daemon/src/lifecycle/daemon-metrics.ts';
+import { DaemonMetrics, type MeasuredNode } from '../../../programs/daemon/src/lifecycle/daemon-metrics.ts';
 
 /** The local configuration of a node with one link. */
 export const SETTINGS = parseLocalConfiguration('{"name":"n1","links":["10.0.0.1"]}', 'test');
@@ -77,7 +77,7 @@ export function clusterOf({ status, configuration = '', attributes = {} }: Clust
   };
 }
 
-export function memberOf(facts: ClusterFixture): MeasuredMember {
+export function memberOf(facts: ClusterFixture): MeasuredNode {
   const link = { peer: 'n2', link: 0, connected: true, queuedBytes: 0, silentMs: 100 };
   const audit = { action: 'configure', who: 'root', reason: '', atMs: 1_700_000_000_999 };
   return {

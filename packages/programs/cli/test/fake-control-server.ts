@@ -6,10 +6,10 @@ import type {
   AgentDescription,
   AgentsReport,
   AgentsRequest,
+  DashboardAuthorityReport,
   HistoryReport,
   LossForecast,
   MemberReach,
-  PageAuthorityReport,
   ResourceReport,
   StatusReport,
 } from '@holdfast/client';
@@ -54,7 +54,7 @@ export class FakeControlServer {
   /** The response to a request for any configuration version. */
   version: { readonly base: RevisionedConfiguration; readonly changes: readonly unknown[] } | undefined;
   /** The CA that signs dashboard certificates. */
-  dashboardCa: PageAuthorityReport | null = null;
+  dashboardCa: DashboardAuthorityReport | null = null;
   /** The nodes, their addresses, and whether the daemon is connected to each. */
   reach: readonly MemberReach[] = [];
   /** The forecast for the loss of each node. */

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { bootstrapState, Consensus, emptyState, type Message, makeMembers, voter } from '@holdfast/consensus';
+import { bootstrapState, Consensus, emptyState, type Message, makeNodes, voter } from '@holdfast/consensus';
 import { decodePeerEnvelope } from '@holdfast/node';
 import type { TransportPeer } from '@holdfast/ports';
 import { encodeEnvelope } from '@holdfast/protocol';
@@ -114,7 +114,7 @@ afterAll(() => Promise.all(hosts.map((host) => host.stop())));
 
 async function twoHosts(): Promise<{ leader: Host; newcomer: Host }> {
   const options = { heartbeatIntervalMs: HEARTBEAT_MS, electionTimeoutMinMs: DETECTION_MS };
-  const state = bootstrapState(makeMembers([voter('a')], ['b']));
+  const state = bootstrapState(makeNodes([voter('a')], ['b']));
   const nowMs = performance.now();
   const cores = [
     new Consensus({ ...options, self: 'a' }, state, () => 0.5, nowMs),

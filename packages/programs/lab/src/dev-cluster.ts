@@ -3,17 +3,17 @@ import { dirname, join, resolve } from 'node:path';
 import {
   clearDirectory,
   type DevClusterRecord,
-  type DevMember,
-  layOutMembers,
+  type DevNode,
+  layOutNodes,
   processStartTime,
   refuseSecondCluster,
   writeDevRecord,
   writeInitialDefaults,
-  writeMemberConfiguration,
+  writeNodeConfiguration,
 } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { clientOf } from './dev-faults.ts';
-import { DevSupervisor, killMembers } from './dev-supervisor.ts';
+import { DevSupervisor, killNodes } from './dev-supervisor.ts';
 import { formCluster, STEP_MS, waitForDaemons } from './form-cluster.ts';
 import { freePort, reserveSubnet } from './free-address.ts';
 import { loadConfiguration } from './load-configuration.ts';
@@ -41,14 +41,14 @@ export interface DevClusterOptions {
   readonly root: string;
   readonly httpPort?: number;
   /** Extra settings for each node's local configuration, or a function that returns them. */
-  readonly settings?: MemberSettings | ((member: DevMember) => MemberSettings);
+  readonly settings?: NodeSettings | ((member: DevNode) => NodeSettings);
   readonly restartDelayMs?: number;
   /** Receives one line of progress per step. */
   readonly progress?: (line: string) => void;
   readonly signal?: AbortSignal;
 }
 
-type MemberSettings = Readonly<Record<string, unknown>>;
+type NodeSettings = Readonly<Record<string, unknown>>;
 
 /** A running development cluster: real daemons on loopback addresses, without root. */
 export interface DevCluster {
@@ -63,7 +63,7 @@ export interface DevCluster {
 const CLUSTER_NAME = 'first-cluster';
 const PORT = 7420;
 /** Maximum number of nodes. Each uses at least 70 MiB of the host's memory. */
-export const MAX_MEMBERS = 50;
+export const MAX_NODES = 50;
 /** Services that do not stop within this time are killed, which is acceptable in a development cluster. */
 const GRACEFUL_STOP_MS = 4_000;
 
@@ -75,7 +75,7 @@ const GRACEFUL_STOP_MS = 4_000;
 export async function startDevCluster(options: DevClusterOptions): Promise<DevCluster> {
   const directory = resolve(options.directory);
   refuseSecondCluster(directory);
-  killMembers(layOutMembers({ directory, nodes: MAX_MEMBERS, subnet: 0 }));
+  killNodes(layOutNodes({ directory, nodes: MAX_NODES, subnet: 0 }));
   const saved = options.resume ? readSavedCluster(directory) : undefined;
   const { record, release } = saved
     ? { record: await prepareResume(saved, options) }
@@ -124,7 +124,7 @@ async function layOut(
   const { nodes = 3, links = 1 } = options;
   clearDirectory(directory);
   const { subnet, release } = await reserveSubnet(directory, { nodes, links, port: PORT });
-  const members = layOutMembers({ directory, nodes, subnet, links });
+  const members = layOutNodes({ directory, nodes, subnet, links });
   const httpPort = await freePort(options.httpPort ?? 8080);
   const service = `127.0.0.1:${await freePort(httpPort + 1)}`;
   const dataDirectory = join(directory, 'data');
@@ -174,10 +174,10 @@ async function stopGracefully(record: DevClusterRecord): Promise<boolean> {
   return false;
 }
 
-function prepareMember(member: DevMember, options: DevClusterOptions): void {
+function prepareMember(member: DevNode, options: DevClusterOptions): void {
   mkdirSync(dirname(member.socket), { recursive: true });
   const { root } = options;
-  writeMemberConfiguration(member, {
+  writeNodeConfiguration(member, {
     agentDirs: [join(root, 'resource-agents/dist/ocf')],
     fenceAgentDirs: [join(root, 'resource-agents/dist/fence'), '/usr/sbin'],
     stopTimeoutMs: 10_000,

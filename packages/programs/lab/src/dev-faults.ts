@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  type DevMember,
+  type DevNode,
   type DevRecord,
   findMember,
   listMarkedProcesses,
@@ -14,28 +14,28 @@ import { HoldfastError } from '@holdfast/model';
 const RESTART_TIMEOUT_MS = 30_000;
 
 /** Kills a node's daemon with SIGKILL to simulate a crash. Its resources keep running until it is fenced. */
-export function killMember(record: DevRecord, name: string): void {
+export function killNode(record: DevRecord, name: string): void {
   signalDaemon(findMember(record, name), 'SIGKILL');
 }
 
 /** Freezes a node's daemon with SIGSTOP to simulate an overloaded or swapping host. */
-export function pauseMember(record: DevRecord, name: string): void {
+export function pauseNode(record: DevRecord, name: string): void {
   signalDaemon(findMember(record, name), 'SIGSTOP');
 }
 
-export function resumeMember(record: DevRecord, name: string): void {
+export function resumeNode(record: DevRecord, name: string): void {
   signalDaemon(findMember(record, name), 'SIGCONT');
 }
 
 /** Partitions a node by making its daemon drop all frames in both directions. Does not need root. */
-export async function cutMember(record: DevRecord, name: string): Promise<void> {
+export async function cutNode(record: DevRecord, name: string): Promise<void> {
   const member = findMember(record, name);
   const others = record.members.map((other) => other.name).filter((other) => other !== name);
   await clientOf(member).development({ dropPeers: others });
 }
 
-/** Heals a partition made by `cutMember`. */
-export async function healMember(record: DevRecord, name: string): Promise<void> {
+/** Heals a partition made by `cutNode`. */
+export async function healNode(record: DevRecord, name: string): Promise<void> {
   await clientOf(findMember(record, name)).development({ dropPeers: [] });
 }
 
@@ -51,7 +51,7 @@ export async function healWhenRunning(
     problem: () => 'its daemon does not respond',
     onUnreachable: () => log(`waiting for ${name} to restart`),
   });
-  await healMember(record, name);
+  await healNode(record, name);
 }
 
 /** Kills a resource's processes on all nodes to simulate a crash. Returns the number killed. */
@@ -67,7 +67,7 @@ export function failResource(record: DevRecord, resource: string): number {
 }
 
 /** Reads a resource's PIDs from the first line of the bundled agents' AGENT-RESOURCE.pid files. */
-function recordedPids(member: DevMember, resource: string): number[] {
+function recordedPids(member: DevNode, resource: string): number[] {
   if (!existsSync(member.agentsDirectory)) return [];
   return readdirSync(member.agentsDirectory)
     .filter((name) => name.endsWith(`-${resource}.pid`))
@@ -75,11 +75,11 @@ function recordedPids(member: DevMember, resource: string): number[] {
     .filter((pid) => pid > 1);
 }
 
-export function clientOf(member: DevMember): ControlClient {
+export function clientOf(member: DevNode): ControlClient {
   return new ControlClient({ socketPath: member.socket, origin: 'holdfast dev' });
 }
 
-function signalDaemon(member: DevMember, signal: NodeJS.Signals): void {
+function signalDaemon(member: DevNode, signal: NodeJS.Signals): void {
   const problem = 'the daemon is not running';
   let pid: number;
   try {

@@ -1,18 +1,18 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { type DevMember, listMarkedProcesses, signalProcess } from '@holdfast/admin';
+import { type DevNode, listMarkedProcesses, signalProcess } from '@holdfast/admin';
 
 /** Interval between checks for whether a powered-off node has been powered on again. */
 const POWER_POLL_MS = 500;
 
 export interface DevSupervisorOptions {
-  readonly members: readonly DevMember[];
+  readonly members: readonly DevNode[];
   /** Returns the command that starts a node's daemon in the foreground. */
-  readonly launch: (member: DevMember) => { readonly command: string; readonly args: readonly string[] };
+  readonly launch: (member: DevNode) => { readonly command: string; readonly args: readonly string[] };
   /** How long a node stays down after it was killed or fenced. @default 8000, which outlasts the tolerance */
   readonly restartDelayMs?: number | undefined;
-  readonly onExit?: (member: DevMember, exit: { code: number | null; signal: string | null }) => void;
-  readonly onStart?: (member: DevMember, pid: number) => void;
+  readonly onExit?: (member: DevNode, exit: { code: number | null; signal: string | null }) => void;
+  readonly onStart?: (member: DevNode, pid: number) => void;
 }
 
 /**
@@ -33,7 +33,7 @@ export class DevSupervisor {
     for (const member of this.#options.members) this.start(member);
   }
 
-  start(member: DevMember): void {
+  start(member: DevNode): void {
     clearTimeout(this.#timers.get(member.name));
     this.#timers.delete(member.name);
     if (this.#running.has(member.name) || this.#stopping) return;
@@ -85,18 +85,18 @@ export class DevSupervisor {
       child.kill('SIGTERM');
     }
     await this.waitForAllExited(timeoutMs);
-    killMembers(this.#options.members);
+    killNodes(this.#options.members);
     for (const child of this.#running.values()) child.unref();
   }
 
-  #onExit(member: DevMember, exit: { code: number | null; signal: string | null }): void {
+  #onExit(member: DevNode, exit: { code: number | null; signal: string | null }): void {
     if (!this.#running.delete(member.name)) return;
     this.#options.onExit?.(member, exit);
     if (this.#stopping || exit.code === 0) return;
     this.#startIn(member, this.#options.restartDelayMs ?? 8000);
   }
 
-  #startIn(member: DevMember, delayMs: number): void {
+  #startIn(member: DevNode, delayMs: number): void {
     const timer = setTimeout(() => {
       if (isSwitchedOff(member)) this.#startIn(member, POWER_POLL_MS);
       else this.start(member);
@@ -106,7 +106,7 @@ export class DevSupervisor {
 }
 
 /** Returns true if a node was powered off rather than reset. It then stays down until it is powered on. */
-function isSwitchedOff(member: DevMember): boolean {
+function isSwitchedOff(member: DevNode): boolean {
   try {
     return readFileSync(member.powerFile, 'utf8').trim() === 'off';
   } catch {
@@ -123,7 +123,7 @@ const KILL_MS = 5000;
  * Kills every process that carries one of the nodes' markers, including the daemons. Repeats the scan to catch newly
  * started children, which nothing would clean up later.
  */
-export function killMembers(members: readonly DevMember[]): void {
+export function killNodes(members: readonly DevNode[]): void {
   const markers = members.map((member) => member.marker);
   const untilMs = performance.now() + KILL_MS;
   for (let empty = 0; empty < EMPTY_SCANS && performance.now() < untilMs; ) {

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '@holdfast/client';
 import { HoldfastError, isFenceAgent } from '@holdfast/model';
 import { type DevCluster, type DevClusterOptions, startDevCluster } from './dev-cluster.ts';
-import { clientOf, killMember } from './dev-faults.ts';
+import { clientOf, killNode } from './dev-faults.ts';
 import { type Timeline, TimelineRecorder } from './failover-timeline.ts';
 import { findOverlappingInstances, type PollSample, ServicePoller } from './service-poller.ts';
 import { statusLines } from './status-line.ts';
@@ -77,7 +77,7 @@ async function killAndWatch(
   log('The others tolerate 5 s of silence, in case the daemon is restarted.');
   const faultMs = performance.now();
   const recorder = new TimelineRecorder({ victim, resource: SERVICE, faultMs, faultWallMs: Date.now() });
-  killMember(cluster.record, victim);
+  killNode(cluster.record, victim);
   const stop = new AbortController();
   const watching = watchInto(recorder, observer, stop.signal);
   const found = await waitUntil(

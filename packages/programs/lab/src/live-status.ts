@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DevMember } from '@holdfast/admin';
+import type { DevNode } from '@holdfast/admin';
 import { clientOf } from './dev-faults.ts';
 import { statusLines } from './status-line.ts';
 
 /** Prints the status whenever it changes, using any node that responds, until the signal aborts. */
 export async function showLiveStatus(
-  members: readonly DevMember[],
+  members: readonly DevNode[],
   log: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {

@@ -12,16 +12,9 @@ import {
   signalProcess,
 } from '@holdfast/admin';
 import { EXIT, HoldfastError } from '@holdfast/model';
-import { type DevClusterOptions, MAX_MEMBERS, startDevCluster } from './dev-cluster.ts';
-import {
-  cutMember,
-  failResource,
-  healWhenRunning,
-  killMember,
-  pauseMember,
-  resumeMember,
-} from './dev-faults.ts';
-import { killMembers } from './dev-supervisor.ts';
+import { type DevClusterOptions, MAX_NODES, startDevCluster } from './dev-cluster.ts';
+import { cutNode, failResource, healWhenRunning, killNode, pauseNode, resumeNode } from './dev-faults.ts';
+import { killNodes } from './dev-supervisor.ts';
 import { runTour } from './failover-tour.ts';
 import { showLiveStatus } from './live-status.ts';
 import {
@@ -153,7 +146,7 @@ async function runUntilInterrupted<C extends { readonly record: DevRecord; stop(
 async function stop(directory: string, log: Log): Promise<number> {
   const record = readDevRecord(directory);
   if (!isSupervised(record)) {
-    killMembers(record.members);
+    killNodes(record.members);
     rmSync(join(directory, 'cluster.json'), { force: true });
     log('Stopped.');
     return EXIT.ok;
@@ -196,10 +189,10 @@ async function tour(
 }
 
 const FAULTS = new Map<string, (record: DevRecord, subject: string, log: Log) => unknown>([
-  ['kill', killMember],
-  ['pause', pauseMember],
-  ['resume', resumeMember],
-  ['cut', cutMember],
+  ['kill', killNode],
+  ['pause', pauseNode],
+  ['resume', resumeNode],
+  ['cut', cutNode],
   ['heal', healWhenRunning],
   ['fail', failResource],
 ]);
@@ -232,7 +225,7 @@ function clusterOptions(directory: string, flags: DevFlags): DevClusterOptions {
     directory,
     root,
     example: findExample(flags.example ?? FIRST_CLUSTER),
-    ...(flags.nodes === undefined ? {} : { nodes: numberOf('nodes', flags.nodes, MAX_MEMBERS) }),
+    ...(flags.nodes === undefined ? {} : { nodes: numberOf('nodes', flags.nodes, MAX_NODES) }),
     ...(flags.port === undefined ? {} : { httpPort: numberOf('port', flags.port, 65_000) }),
   };
 }

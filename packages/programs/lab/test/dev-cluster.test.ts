@@ -10,7 +10,7 @@ import {
   clearDirectory,
   type DevClusterRecord,
   isSupervised,
-  layOutMembers,
+  layOutNodes,
   refuseSecondCluster,
   writeDevRecord,
 } from '../../../libraries/admin/src/dev-cluster/dev-layout.ts';
@@ -23,7 +23,7 @@ import { statusLines } from '../src/status-line.ts';
 
 describe('layout of a development cluster', () => {
   test('gives each node its own addresses, directory and process marker', () => {
-    const members = layOutMembers({ directory: '/tmp/x', nodes: 2, subnet: 10, links: 2 });
+    const members = layOutNodes({ directory: '/tmp/x', nodes: 2, subnet: 10, links: 2 });
     expect(members.map((member) => member.addresses)).toEqual([
       ['127.0.10.1:7420', '127.0.11.1:7420'],
       ['127.0.10.2:7420', '127.0.11.2:7420'],
@@ -33,7 +33,7 @@ describe('layout of a development cluster', () => {
   });
 
   test("keeps socket paths within the system's length limit, even in deep directories", () => {
-    const [member] = layOutMembers({ directory: `/tmp/${'deep/'.repeat(30)}`, nodes: 1, subnet: 10 });
+    const [member] = layOutNodes({ directory: `/tmp/${'deep/'.repeat(30)}`, nodes: 1, subnet: 10 });
     expect(Buffer.byteLength(member!.socket)).toBeLessThanOrEqual(107);
     expect(member!.pidFile.replace('holdfastd.pid', 'holdfast.sock')).toBe(member!.socket);
   });
@@ -152,7 +152,7 @@ function statusOf(
 test('a container cluster rejects unsupported commands and lists the hosts that can be entered', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-dev-'));
   try {
-    const members = layOutMembers({ directory, nodes: 2, subnet: 0 });
+    const members = layOutNodes({ directory, nodes: 2, subnet: 0 });
     writeDevRecord(directory, { supervisorPid: process.pid, members, machinesPid: process.pid });
     const problemOf = (...words: string[]): Promise<string> =>
       runDev(['--dir', directory, ...words], () => undefined).then(

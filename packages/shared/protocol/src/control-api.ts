@@ -38,12 +38,12 @@ import type {
   TokenRequest,
 } from './daemon-requests.ts';
 import type {
-  PageAuthority,
-  PageAuthorityReport,
-  PageTokenAnswer,
-  PageTokenReport,
-  PageTokenRequest,
-  PageVisitor,
+  DashboardAuthority,
+  DashboardAuthorityReport,
+  DashboardTokenAnswer,
+  DashboardTokenReport,
+  DashboardTokenRequest,
+  DashboardVisitor,
 } from './dashboard-auth.ts';
 import type { DatabaseSetupReport, DatabaseSetupRequest } from './database-setup.ts';
 import type { DlmBatchAnswer, DlmView } from './dlm.ts';
@@ -178,19 +178,19 @@ export interface ControlApi {
   support: { request: SupportRequest; response: SupportReport };
   // In these published names, "page" means the dashboard.
   /** Lists the dashboard tokens. */
-  pageTokens: { response: readonly PageTokenReport[] };
+  dashboardTokens: { response: readonly DashboardTokenReport[] };
   /** Creates a dashboard token. */
-  addPageToken: { request: PageTokenRequest; response: PageTokenAnswer };
+  addDashboardToken: { request: DashboardTokenRequest; response: DashboardTokenAnswer };
   /** Returns the dashboard user who owns the request's bearer token. */
-  pageVisitor: { response: PageVisitor };
+  dashboardVisitor: { response: DashboardVisitor };
   /** Revokes a dashboard token. */
-  revokePageToken: { request: Origin & { readonly id: string }; response: null };
+  revokeDashboardToken: { request: Origin & { readonly id: string }; response: null };
   /** Proposes a dashboard certificate authority (CA), and returns the one in effect. */
-  pageAuthority: { request: Origin & PageAuthority; response: PageAuthority };
+  dashboardAuthority: { request: Origin & DashboardAuthority; response: DashboardAuthority };
   /** Returns the dashboard CA without its key, or null if there is none. */
-  pageAuthorityReport: { response: PageAuthorityReport | null };
+  dashboardAuthorityReport: { response: DashboardAuthorityReport | null };
   /** Deletes the dashboard CA. The next dashboard that needs one creates a new CA. */
-  endPageAuthority: { request: Origin; response: null };
+  endDashboardAuthority: { request: Origin; response: null };
   /** Returns the daemon's own state, even before it has joined a cluster. */
   daemon: { response: DaemonReport };
   /** Reports which agents are not installed on the daemon's host. */

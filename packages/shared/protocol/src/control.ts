@@ -2,7 +2,7 @@ import type { ClusterInformation, ErrorCode } from '@holdfast/model';
 import type { CostKind } from '@holdfast/replication';
 import type { Author } from './author.ts';
 import type { ClaimRequest } from './claim.ts';
-import type { PageTokenChange } from './dashboard-auth.ts';
+import type { DashboardTokenChange } from './dashboard-auth.ts';
 import type { DlmRequest } from './dlm.ts';
 import type { DrainRequest } from './drain.ts';
 import type { SiteTicketChange } from './site-ticket.ts';
@@ -49,7 +49,7 @@ export type ApiRequest = ApiRequestBody & {
 
 /** The kinds of API request. A `change` is a ConfigurationChange of @holdfast/model as JSON. */
 type ApiRequestBody =
-  | PageTokenChange
+  | DashboardTokenChange
   | SiteTicketChange
   | ClaimRequest
   | DlmRequest

@@ -3,7 +3,7 @@ import type { Author } from './author.ts';
 // In the published and stored names of this file, "page" means the dashboard.
 
 /** A dashboard access token as the cluster stores it: only the hash of the secret is kept. */
-export interface PageToken {
+export interface DashboardToken {
   /** The id by which the token is revoked. */
   readonly id: string;
   /** The name of the token's user, as the ACLs in the configuration refer to it. */
@@ -20,10 +20,10 @@ export interface PageToken {
 }
 
 /** The built-in dashboard roles: `operator` has full access and `viewer` is read-only. */
-export const PAGE_ROLES = { operator: 'operator', viewer: 'viewer' } as const;
+export const DASHBOARD_ROLES = { operator: 'operator', viewer: 'viewer' } as const;
 
 /** Body of POST /v1/dashboard/tokens. */
-export interface PageTokenRequest {
+export interface DashboardTokenRequest {
   readonly name: string;
   readonly roles: readonly string[];
   readonly validMs: number;
@@ -32,23 +32,23 @@ export interface PageTokenRequest {
 }
 
 /** Response of POST /v1/dashboard/tokens. This is the only time that the secret is disclosed. */
-export interface PageTokenAnswer {
+export interface DashboardTokenAnswer {
   readonly id: string;
   readonly token: string;
   readonly expiresAtMs: number;
 }
 
 /** A token as `holdfast dashboard token list` shows it. */
-export type PageTokenReport = Omit<PageToken, 'hash'>;
+export type DashboardTokenReport = Omit<DashboardToken, 'hash'>;
 
 /** Response of GET /v1/dashboard/visitor: the authenticated dashboard user. */
-export interface PageVisitor {
+export interface DashboardVisitor {
   readonly name: string;
   readonly roles: readonly string[];
 }
 
 /** The cluster's CA for dashboards, stored on every node, so that a browser needs to trust only one certificate. */
-export interface PageAuthority {
+export interface DashboardAuthority {
   /** The CA certificate. It and `key` are in PEM format. */
   readonly certificate: string;
   readonly key: string;
@@ -59,13 +59,13 @@ export interface PageAuthority {
 }
 
 /** Response of GET /v1/dashboard/authority: the dashboard CA without its private key. */
-export type PageAuthorityReport = Omit<PageAuthority, 'key'>;
+export type DashboardAuthorityReport = Omit<DashboardAuthority, 'key'>;
 
 /** A request to the leader to add or revoke a dashboard token, or to change the CA. */
-export type PageTokenChange =
+export type DashboardTokenChange =
   | {
       readonly kind: 'addPageToken';
-      readonly token: PageToken;
+      readonly token: DashboardToken;
       readonly origin: string;
       readonly by?: Author;
     }
@@ -73,7 +73,7 @@ export type PageTokenChange =
   /** Proposes a dashboard CA. The response is the CA in effect afterwards. */
   | {
       readonly kind: 'pageAuthority';
-      readonly authority: PageAuthority;
+      readonly authority: DashboardAuthority;
       readonly origin: string;
       readonly by?: Author;
     }

@@ -1,5 +1,5 @@
 /** The identity and addresses needed to connect to a node. */
-export interface MemberContact {
+export interface NodeContact {
   readonly name: string;
   readonly peerId: string;
   /** One `host:port` per link, indexed by link number. */
@@ -10,7 +10,7 @@ export interface MemberContact {
 export interface TokenGrant {
   readonly clusterUuid: string;
   readonly clusterName: string;
-  readonly members: readonly MemberContact[];
+  readonly members: readonly NodeContact[];
   /** Time at which the invitation expires, in epoch milliseconds. */
   readonly expiresAtMs: number;
 }
@@ -20,7 +20,7 @@ export interface JoinGrant {
   readonly clusterUuid: string;
   readonly clusterName: string;
   /** All nodes, including the new one. */
-  readonly members: readonly MemberContact[];
+  readonly members: readonly NodeContact[];
 }
 
 /** The request protocol over which a joiner sends its `join` request as JSON. */

@@ -1,12 +1,12 @@
 import { HoldfastError } from '@holdfast/model';
-import type { MemberContact } from './join-protocol.ts';
+import type { NodeContact } from './join-protocol.ts';
 import type { MemberTiming } from './member-timing.ts';
 
 /** The decoded content of a join token. */
 export interface JoinToken {
   readonly clusterUuid: string;
   readonly clusterName: string;
-  readonly members: readonly MemberContact[];
+  readonly members: readonly NodeContact[];
   /** The invitation's private key, in the transport's encoding. Anyone who has it can join. */
   readonly ticketKey: string;
   /** Epoch milliseconds. */
@@ -69,10 +69,10 @@ function isJoinToken(value: unknown): value is JoinToken {
   );
 }
 
-/** Returns whether a value from a peer or a token is a well-formed `MemberContact`. */
-export function isContact(value: unknown): value is MemberContact {
+/** Returns whether a value from a peer or a token is a well-formed `NodeContact`. */
+export function isContact(value: unknown): value is NodeContact {
   if (typeof value !== 'object' || value === null) return false;
-  const contact = value as Partial<MemberContact>;
+  const contact = value as Partial<NodeContact>;
   return (
     typeof contact.name === 'string' &&
     typeof contact.peerId === 'string' &&

@@ -1,7 +1,7 @@
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
 import { decodeKeyValues, encodeKeyValues } from './key-value-encoding.ts';
 import { type LocalData, localDataFromText, localDataToText } from './local-data.ts';
-import { type MemberView, memberViewFromText, memberViewToText } from './replica-set-view.ts';
+import { memberViewFromText, memberViewToText, type NodeView } from './replica-set-view.ts';
 
 /**
  * Role of a database instance: `primary` accepts writes; `replica` replicates or is ready to; `building` is being
@@ -121,7 +121,7 @@ export interface CopyReport {
   /** Names of the primary's logical replication slots that the replicas are to synchronize. */
   readonly failoverSlots?: readonly string[];
   /** Present if the database elects its own primary: the cluster neither promotes nor demotes it. */
-  readonly replicaSet?: MemberView;
+  readonly replicaSet?: NodeView;
   /** Human-readable reason why the replica is not replicating. */
   readonly trouble?: string;
 }

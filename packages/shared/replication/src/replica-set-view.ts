@@ -17,7 +17,7 @@ export interface SetMember {
 }
 
 /** One server's view of a replica set that elects its own primary, as MongoDB's does. */
-export interface MemberView {
+export interface NodeView {
   /** Name of the replica set. */
   readonly name: string;
   /** State of the server in the database's own terms, such as `secondary` or `initial sync`. */
@@ -32,7 +32,7 @@ export interface MemberView {
 }
 
 /** Encodes a view as a single field of a replica report. */
-export function memberViewToText({ name, state, id, self, term, members }: MemberView): string {
+export function memberViewToText({ name, state, id, self, term, members }: NodeView): string {
   const encoded = members.map(({ host, node = '', votes, arbiter, delayed, electable, healthy }) => {
     const flags = [votes && 'v', arbiter && 'a', delayed && 'd', electable && 'e', healthy && 'h'];
     return [host, node, flags.filter(Boolean).join('')].join(',');
@@ -41,7 +41,7 @@ export function memberViewToText({ name, state, id, self, term, members }: Membe
 }
 
 /** Decodes a view. Returns undefined if the string is not one. */
-export function memberViewFromText(text: string): MemberView | undefined {
+export function memberViewFromText(text: string): NodeView | undefined {
   const { name, state, id, self, term = '', members = '' } = decodeKeyValues(text);
   if (name === undefined || state === undefined || !/^-?\d+$/.test(term)) return undefined;
   return {

@@ -1,5 +1,5 @@
 import type { CopyReport } from './replica-report.ts';
-import type { MemberView, SetMember } from './replica-set-view.ts';
+import type { NodeView, SetMember } from './replica-set-view.ts';
 import { isStaleReport, replicaProblem } from './safe-to-lose.ts';
 
 /** The state of a replica set that elects its own primary, derived from the reports of its members. */
@@ -81,7 +81,7 @@ export function replicaSetState(
 }
 
 /** Picks the most authoritative view. The criteria, in order: from a member, recent, highest term, from a primary. */
-function authoritativeView(reports: readonly CopyReport[], nowMs: number): MemberView | undefined {
+function authoritativeView(reports: readonly CopyReport[], nowMs: number): NodeView | undefined {
   const ranked = reports.flatMap((report) => {
     const view = report.replicaSet;
     if (!view) return [];
@@ -96,7 +96,7 @@ function authoritativeView(reports: readonly CopyReport[], nowMs: number): Membe
 }
 
 function memberProblems(
-  { id }: MemberView,
+  { id }: NodeView,
   members: readonly SetMember[],
   reports: readonly CopyReport[],
   nowMs: number,

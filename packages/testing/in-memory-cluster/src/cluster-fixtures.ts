@@ -38,12 +38,12 @@ export function bootCluster(world: InMemoryWorld, names: readonly string[]): voi
   world.addHost(founder, 'founder', [founder]);
   world.boot(founder);
   world.run(2000, () => world.leader() !== undefined);
-  for (const name of joiners) joinMember(world, founder, name, names);
+  for (const name of joiners) joinNode(world, founder, name, names);
   world.run(10_000, () => world.host(founder).node?.inspect().voters.length === names.length);
 }
 
 /** Joins a new host to the cluster with an invitation and boots it. */
-export function joinMember(
+export function joinNode(
   world: InMemoryWorld,
   through: string,
   name: string,

@@ -83,8 +83,8 @@ export class CrmCluster extends InMemoryWorld {
   }
 
   ownershipRecords(): string[] {
-    const holders = [...(this.leader()?.node?.inspect().holders ?? [])];
-    return holders.flatMap(([instance, all]) => all.map(({ node }) => `${instance}@${node}`)).sort();
+    const owners = [...(this.leader()?.node?.inspect().owners ?? [])];
+    return owners.flatMap(([instance, all]) => all.map(({ node }) => `${instance}@${node}`)).sort();
   }
 
   logged(event: string): string[] {

@@ -1,6 +1,6 @@
 /** @holdfast/in-memory-cluster: see README.md. */
 
-export { bootCluster, fenceDevice, joinMember, joinNonVoter, primitive } from './cluster-fixtures.ts';
+export { bootCluster, fenceDevice, joinNode, joinNonVoter, primitive } from './cluster-fixtures.ts';
 export { CrmCluster, FENCING, NODES, service } from './crm-cluster.ts';
 export { clusterWith, configure, POWER, resets, serviceOn, shutDown } from './crm-fixtures.ts';
 export { forecastLoss } from './forecast-loss.ts';

@@ -1,4 +1,4 @@
-import { isMemberName } from '@holdfast/model';
+import { isNodeName } from '@holdfast/model';
 import type { Outcome } from '../import-result.ts';
 import { type CorosyncEntry, type CorosyncSection, entryOf } from './parse-corosync.ts';
 
@@ -99,7 +99,7 @@ const SWITCHES: Readonly<Record<string, (isSet: boolean, members: number) => Out
 
 const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Outcome>> = {
   'nodelist.node.name': (value) =>
-    isMemberName(value) ? ['kept', 'used as the node name'] : ['dropped', 'not a valid node name'],
+    isNodeName(value) ? ['kept', 'used as the node name'] : ['dropped', 'not a valid node name'],
   'quorum.provider': (value) => [
     value === 'corosync_votequorum' ? 'kept' : 'changed',
     'quorum requires a majority of the voters',

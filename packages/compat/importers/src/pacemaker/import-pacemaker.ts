@@ -1,4 +1,4 @@
-import { isMemberName } from '@holdfast/model';
+import { isNodeName } from '@holdfast/model';
 import { importCorosync } from '../corosync/import-corosync.ts';
 import {
   type ForeignFile,
@@ -62,7 +62,7 @@ export function importPacemaker(files: PacemakerFiles): ImportResult {
   const named: readonly MachineSettings[] = corosync
     ? importCorosync(corosync, { nodes, resolve }, list)
     : nodes.map(({ name }) => ({ name }));
-  const machines = named.filter(({ name }) => isMemberName(name));
+  const machines = named.filter(({ name }) => isNodeName(name));
   const context = {
     members: machines.map(({ name }) => name),
     watchdogTimeout: sbdFacts?.watchdogTimeout,

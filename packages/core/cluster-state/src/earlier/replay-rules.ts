@@ -29,7 +29,7 @@ export function replay(
   // At level 1, a forced recovery keeps the recorded watchdog timeouts.
   const watchdogs = command.kind === 'recover' && featureLevel < 2 ? [...members.values()] : [];
   const outcome = apply();
-  for (const { name, watchdogMs } of watchdogs) state.updateMember(members.get(name)!, { watchdogMs });
+  for (const { name, watchdogMs } of watchdogs) state.updateNode(members.get(name)!, { watchdogMs });
   // Below level 7, the renewal of a ticket counts as a change, and so has an audit record.
   return command.kind === 'siteTicket' && featureLevel < 7 ? DONE : outcome;
 }

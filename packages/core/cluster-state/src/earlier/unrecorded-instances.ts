@@ -38,7 +38,7 @@ export function guardUnrecordedInstances(state: StateFields, index: number, afte
   for (const member of [...state.members.values()]) {
     const { name: node, incarnation, status } = member;
     // An older daemon that has not seen the change keeps feeding its watchdog, so each must announce it again.
-    if (exclusive.length > 0 && member.watchdogMs !== null) state.updateMember(member, { watchdogMs: null });
+    if (exclusive.length > 0 && member.watchdogMs !== null) state.updateNode(member, { watchdogMs: null });
     if (status !== 'lost' || member.witness) continue;
     for (const instance of [...exclusive, ...removed])
       state.ownershipRecords.add(index, { instance, node, incarnation });

@@ -1,6 +1,6 @@
 import type { ClaimReport } from '@holdfast/protocol';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
-import type { MemberRecord } from './member-record.ts';
+import type { NodeRecord } from './node-record.ts';
 
 /** Maximum number of claims. */
 export const MAX_CLAIMS = 1000;
@@ -42,7 +42,7 @@ export class Claims {
   apply(
     index: number,
     command: Extract<ReplicatedCommand, { kind: 'claim' | 'claimEnd' }>,
-    members: ReadonlyMap<string, MemberRecord>,
+    members: ReadonlyMap<string, NodeRecord>,
   ): CommandOutcome {
     const { name } = command;
     const known = this.#byName.get(name);

@@ -1,6 +1,6 @@
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE } from './command-outcome.ts';
-import type { MemberRecord } from './member-record.ts';
+import type { NodeRecord } from './node-record.ts';
 
 /** The timing that the log prescribes for all nodes. It is no part of the configuration. Milliseconds. */
 export interface ClusterTiming {
@@ -30,7 +30,7 @@ export function nodesWithOtherTiming({
   members,
   timing: { detection },
 }: {
-  readonly members: ReadonlyMap<string, MemberRecord>;
+  readonly members: ReadonlyMap<string, NodeRecord>;
   readonly timing: ClusterTiming;
 }): string[] {
   if (!detection) return [];

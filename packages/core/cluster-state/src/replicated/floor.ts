@@ -1,4 +1,4 @@
-import type { MemberRecord } from './member-record.ts';
+import type { NodeRecord } from './node-record.ts';
 import type { StateFields } from './state-fields.ts';
 
 /**
@@ -19,7 +19,7 @@ export function isBelowFloor({ featureLevel }: Pick<StateFields, 'featureLevel'>
 export function awaitedForMigration(
   state: Pick<StateFields, 'featureLevel' | 'members'>,
   level: number,
-): MemberRecord[] {
+): NodeRecord[] {
   if (!isBelowFloor(state)) return [];
   return [...state.members.values()].filter(
     ({ status, featureLevel }) => status !== 'new' && status !== 'left' && featureLevel < level,

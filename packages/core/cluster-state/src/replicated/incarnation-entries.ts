@@ -1,7 +1,7 @@
 import { SBD_ATTRIBUTE } from '@holdfast/model';
 import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import { DONE, refuse, VOID } from './command-outcome.ts';
-import type { MemberRecord } from './member-record.ts';
+import type { NodeRecord } from './node-record.ts';
 import type { StateFields } from './state-fields.ts';
 
 /** Applies an entry that changes the state of a node's current incarnation. Entries for older ones are ignored. */
@@ -22,17 +22,17 @@ export function applyIncarnationEntry(
   switch (command.kind) {
     case 'probed':
       if (member.status === 'admitted')
-        state.updateMember(member, { probed: true, ...(command.index && { probedIndex: command.index }) });
+        state.updateNode(member, { probed: true, ...(command.index && { probedIndex: command.index }) });
       return DONE;
     case 'watchdog':
       noteWatchdog(state, member, command.timeoutMs, command.round ?? member.watchdogRound + 1);
       return DONE;
     case 'timing':
-      state.updateMember(member, { detectionMs: command.detectionMs });
+      state.updateNode(member, { detectionMs: command.detectionMs });
       return DONE;
     case 'reset':
       if (member.status !== 'admitted' || member.watchdogMs === null) return VOID;
-      state.updateMember(member, {
+      state.updateNode(member, {
         status: 'lost',
         probed: false,
         leaving: false,
@@ -44,14 +44,14 @@ export function applyIncarnationEntry(
       state.attributes.change(member.name, command.changes);
       // The attributes are dropped when the node is lost, which is when fencing needs this one.
       if (SBD_ATTRIBUTE in command.changes)
-        state.updateMember(member, { runsSbd: command.changes[SBD_ATTRIBUTE] === 'true' });
+        state.updateNode(member, { runsSbd: command.changes[SBD_ATTRIBUTE] === 'true' });
       return DONE;
     case 'leaving':
-      if (member.status === 'admitted') state.updateMember(member, { leaving: true, demote: command.demote });
+      if (member.status === 'admitted') state.updateNode(member, { leaving: true, demote: command.demote });
       return DONE;
     case 'lost':
       if (member.status === 'admitted')
-        state.updateMember(member, { status: 'lost', probed: false, leaving: false });
+        state.updateNode(member, { status: 'lost', probed: false, leaving: false });
       if (command.unsafe) {
         state.ownershipRecords.releaseNode(member.name, incarnation, command.keeps);
         state.claims.releaseNode(member.name, incarnation);
@@ -66,24 +66,24 @@ export function applyIncarnationEntry(
     case 'left':
       // A start may have been granted since the leader checked, and a node that owns an instance has not left (S2).
       if (state.ownershipRecords.mayHold(member.name, command.keeps)) return VOID;
-      state.updateMember(member, { status: 'left', probed: false, leaving: false });
+      state.updateNode(member, { status: 'left', probed: false, leaving: false });
       return DONE;
   }
 }
 
 function noteWatchdog(
   state: StateFields,
-  member: MemberRecord,
+  member: NodeRecord,
   watchdogMs: number | null,
   watchdogRound: number,
 ): void {
-  if (watchdogRound > member.watchdogRound) state.updateMember(member, { watchdogMs, watchdogRound });
+  if (watchdogRound > member.watchdogRound) state.updateNode(member, { watchdogMs, watchdogRound });
 }
 
 /** Admits an incarnation, unless it was fenced or is older than the current one (rule 6, S9). */
 function admit(
   state: StateFields,
-  member: MemberRecord,
+  member: NodeRecord,
   command: Extract<ReplicatedCommand, { kind: 'admit' }>,
 ): CommandOutcome {
   const { incarnation, life = null, featureLevel = 1, atMs } = command;
@@ -109,7 +109,7 @@ function admit(
   const since = wasAway && atMs !== undefined ? { sinceMs: atMs } : {};
   const { runsSbd: _, ...unreported } = member;
   const known = incarnation === member.incarnation ? member : unreported;
-  state.updateMember(known, { status: 'admitted', ...fresh, ...watchdog, ...since });
+  state.updateNode(known, { status: 'admitted', ...fresh, ...watchdog, ...since });
   return DONE;
 }
 
@@ -142,7 +142,7 @@ export function markOutdated(
   const { node, peerId, problem, atMs } = command;
   const member = state.members.get(node);
   if (member?.peerId !== peerId || member.outdated) return DONE;
-  state.updateMember(member, { outdated: true });
+  state.updateNode(member, { outdated: true });
   state.audits.add({ action: { kind: 'outdatedStore' }, who: node, reason: problem, atMs });
   return DONE;
 }
@@ -171,7 +171,7 @@ export function applyConfirmation(
   }
   // Keep the status `left`, which needs no fencing, and `new`, which has no incarnation that could be fenced.
   if (member.status !== 'left' && member.status !== 'new')
-    state.updateMember(member, { status: 'fenced', probed: false, leaving: false });
+    state.updateNode(member, { status: 'fenced', probed: false, leaving: false });
   return DONE;
 }
 
@@ -204,14 +204,14 @@ export function recover(
     if (member.name === survivor) continue;
     barred.push(member.name);
     if (member.status === 'admitted') {
-      state.updateMember(member, { status: 'lost', probed: false, leaving: false });
+      state.updateNode(member, { status: 'lost', probed: false, leaving: false });
     }
     // Rule 11: a watchdog timeout proves nothing to a forced majority, so clear it.
-    state.updateMember(state.members.get(member.name)!, { watchdogMs: null });
+    state.updateNode(state.members.get(member.name)!, { watchdogMs: null });
   }
   // The survivor keeps the vote that the recovery has given it, even if an operator had taken it before.
   const own = state.members.get(survivor);
-  if (own?.isVoteTaken) state.updateMember(own, { voter: true, isVoteTaken: false });
+  if (own?.isVoteTaken) state.updateNode(own, { voter: true, isVoteTaken: false });
   state.stopAll = false;
   state.recovery = { ...decision, barred };
   const loss = { epoch: String(epoch), index: String(lastIndex), barred: barred.join(', ') };

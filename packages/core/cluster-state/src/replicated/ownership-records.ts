@@ -1,11 +1,11 @@
 import { bundleOfPart, type Definition, ownershipSubject } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
-import type { Holder, OwnershipRecord } from '@holdfast/protocol/log';
+import type { Owner, OwnershipRecord } from '@holdfast/protocol/log';
 
 /** The ownership records: the node incarnations that may be running each instance and promoted role (S2). */
 export class OwnershipRecords {
   /** Per instance, the incarnations that may be running it. An instance without owners has no entry. */
-  readonly holders = new Map<string, readonly Holder[]>();
+  readonly owners = new Map<string, readonly Owner[]>();
   /** Exclusive instances that an owner may receive by live migration. */
   readonly arriving = new Set<string>();
   /** Per resource, its instances and roles that have owners. */
@@ -13,9 +13,9 @@ export class OwnershipRecords {
   /** Per node, the instances that any of its incarnations owns. */
   readonly #heldAt = new Map<string, Set<string>>();
 
-  restore(holders: Iterable<readonly [string, readonly Holder[]]>): void {
-    for (const instance of [...this.holders.keys()]) this.#set(instance, []);
-    for (const [instance, each] of holders) {
+  restore(owners: Iterable<readonly [string, readonly Owner[]]>): void {
+    for (const instance of [...this.owners.keys()]) this.#set(instance, []);
+    for (const [instance, each] of owners) {
       this.#set(instance, each);
     }
   }
@@ -35,11 +35,11 @@ export class OwnershipRecords {
   of({ kind, id }: Definition): OwnershipRecord[] {
     const instances =
       kind === 'bundle'
-        ? [...this.holders.keys()].filter((each) => bundleOfPart(each) === id)
+        ? [...this.owners.keys()].filter((each) => bundleOfPart(each) === id)
         : [...this.instancesOf(id)];
     return instances
       .sort()
-      .flatMap((instance) => (this.holders.get(instance) ?? []).map((each) => ({ instance, ...each })));
+      .flatMap((instance) => (this.owners.get(instance) ?? []).map((each) => ({ instance, ...each })));
   }
 
   /** Returns the instances that any incarnation of this node owns. */
@@ -50,25 +50,25 @@ export class OwnershipRecords {
   /** Returns true if the given or a later incarnation of a node owns any instance of a resource. */
   wasGranted(resource: string, node: string, sinceIncarnation: number): boolean {
     for (const instance of this.instancesOf(resource)) {
-      const holders = this.holders.get(instance) ?? [];
-      if (holders.some((each) => each.node === node && each.incarnation >= sinceIncarnation)) return true;
+      const owners = this.owners.get(instance) ?? [];
+      if (owners.some((each) => each.node === node && each.incarnation >= sinceIncarnation)) return true;
     }
     return false;
   }
 
   /** Adds an ownership record. `index` is the log index of the grant. */
   add(index: number, { instance, node, incarnation, arriving, from }: OwnershipRecord): void {
-    const holders = this.holders.get(instance) ?? [];
-    const [known, twin] = holders.filter((each) => each.node === node && each.incarnation === incarnation);
+    const owners = this.owners.get(instance) ?? [];
+    const [known, twin] = owners.filter((each) => each.node === node && each.incarnation === incarnation);
     assert(twin === undefined, 'an incarnation must own an instance only once', { instance, node });
     if (known && !from && (known.arriving || !arriving)) return;
-    const holder: Holder = {
+    const owner: Owner = {
       node,
       incarnation,
       ...(arriving ? { arriving, since: index } : {}),
       ...(from ? { from } : {}),
     };
-    this.#set(instance, [...holders.filter((each) => each !== known), holder]);
+    this.#set(instance, [...owners.filter((each) => each !== known), owner]);
   }
 
   remove({ instance, node, incarnation }: OwnershipRecord): void {
@@ -77,30 +77,30 @@ export class OwnershipRecords {
 
   /** Releases a node's ownership records up to an incarnation, except for the instances in `keeps`. */
   releaseNode(node: string, upToIncarnation: number, keeps: readonly string[] = []): void {
-    for (const instance of [...this.holders.keys()]) {
+    for (const instance of [...this.owners.keys()]) {
       if (keeps.includes(instance)) continue;
       this.#keep(instance, (each) => each.node !== node || each.incarnation > upToIncarnation);
     }
   }
 
-  #keep(instance: string, stays: (holder: Holder) => boolean): void {
-    const holders = this.holders.get(instance);
-    if (!holders) return;
-    const kept = holders.filter(stays);
-    if (kept.length < holders.length) this.#set(instance, kept);
+  #keep(instance: string, stays: (owner: Owner) => boolean): void {
+    const owners = this.owners.get(instance);
+    if (!owners) return;
+    const kept = owners.filter(stays);
+    if (kept.length < owners.length) this.#set(instance, kept);
   }
 
-  #set(instance: string, holders: readonly Holder[]): void {
+  #set(instance: string, owners: readonly Owner[]): void {
     const { resource } = ownershipSubject(instance);
-    for (const { node } of this.holders.get(instance) ?? []) take(this.#heldAt, node, instance);
-    for (const { node } of holders) put(this.#heldAt, node, instance);
-    if (holders.some(({ arriving }) => arriving)) this.arriving.add(instance);
+    for (const { node } of this.owners.get(instance) ?? []) take(this.#heldAt, node, instance);
+    for (const { node } of owners) put(this.#heldAt, node, instance);
+    if (owners.some(({ arriving }) => arriving)) this.arriving.add(instance);
     else this.arriving.delete(instance);
-    if (holders.length > 0) {
-      this.holders.set(instance, holders);
+    if (owners.length > 0) {
+      this.owners.set(instance, owners);
       put(this.#instances, resource, instance);
     } else {
-      this.holders.delete(instance);
+      this.owners.delete(instance);
       take(this.#instances, resource, instance);
     }
   }

@@ -1,6 +1,6 @@
 import { type ConfigurationFacts, ownershipSubject, promotedOwnership } from '@holdfast/model';
 import type { MaintenanceScope } from './maintenance-scope.ts';
-import type { MemberRecord } from './member-record.ts';
+import type { NodeRecord } from './node-record.ts';
 import type { StateFields } from './state-fields.ts';
 
 /** The parts of the replicated state that show what a node may run. */
@@ -52,7 +52,7 @@ export function unprobedOn(state: RecordedState, facts: ConfigurationFacts, node
 }
 
 /** Returns whether what a node has not probed must not start elsewhere. */
-export function blocksUnprobed({ status, witness }: MemberRecord, facts: ConfigurationFacts): boolean {
+export function blocksUnprobed({ status, witness }: NodeRecord, facts: ConfigurationFacts): boolean {
   return status === 'lost' && !witness && !facts.value('unsafe-recovery');
 }
 
@@ -82,7 +82,7 @@ export function omittedFromRecords(
 export function unconfirmedNodes(
   { state, facts }: { readonly state: StateFields; readonly facts: ConfigurationFacts },
   maintenance: MaintenanceScope,
-): MemberRecord[] {
+): NodeRecord[] {
   return [...state.members.values()].filter(({ name, status }) =>
     possiblyActiveOn(state, facts, name).some(
       (instance) => status !== 'left' || !maintenance.coversInstance(instance, name),

@@ -23,9 +23,9 @@ import {
   markOutdated,
   recover,
 } from './incarnation-entries.ts';
-import { addMember, invite, moveMember, removeMember, setVote } from './member-list-entries.ts';
-import { commonFeatureLevel } from './member-record.ts';
 import { nodeAttributeChange } from './node-attribute-change.ts';
+import { addMember, invite, moveNode, removeMember, setVote } from './node-list-entries.ts';
+import { commonFeatureLevel } from './node-record.ts';
 import { setLocks } from './shutdown-locks.ts';
 import { applyTicketChange } from './site-tickets.ts';
 import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
@@ -59,7 +59,7 @@ export class ReplicatedState extends StateFields {
     const data: Omit<SnapshotData, 'configuration' | 'staged'> = {
       members: [...this.members.values()],
       tickets: [...this.invitations.values()],
-      holders: [...this.holders],
+      holders: [...this.owners],
       proofs: [...this.confirmations.values()],
       ...removed,
       audits: this.audits.records,
@@ -120,7 +120,7 @@ export class ReplicatedState extends StateFields {
     this.timing = data.timing ?? NO_CLUSTER_TIMING;
     this.withdrawn = data.withdrawn;
     this.hash = data.hash;
-    this.memberVersion++;
+    this.nodeVersion++;
     this.listVersion++;
   }
 
@@ -151,7 +151,7 @@ export class ReplicatedState extends StateFields {
       case 'clusterTiming':
         return applyClusterTiming(this, index, command);
       case 'addresses':
-        return moveMember(this, command);
+        return moveNode(this, command);
       case 'ticket':
         return invite(this, command);
       case 'pageToken':
@@ -171,7 +171,7 @@ export class ReplicatedState extends StateFields {
         return DONE;
       case 'drain':
         if (!this.drain.apply(command)) return VOID;
-        this.memberVersion++;
+        this.nodeVersion++;
         return DONE;
       case 'grant':
         for (const ownershipRecord of command.holdings) this.ownershipRecords.add(index, ownershipRecord);

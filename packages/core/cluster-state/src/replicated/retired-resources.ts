@@ -6,7 +6,7 @@ import {
   type Resource,
 } from '@holdfast/model';
 import type { OwnershipRecord } from '@holdfast/protocol/log';
-import { isAbsent, type MemberRecord } from './member-record.ts';
+import { isAbsent, type NodeRecord } from './node-record.ts';
 import type { OwnershipRecords } from './ownership-records.ts';
 import { entriesOf, narrowed, type Retired, type Retirement, retire } from './retirement.ts';
 import { definitionsOf, serviceKeys, strongKeys } from './service-identity.ts';
@@ -21,7 +21,7 @@ const UNHELD = { retirements: 32, definitions: 500 } as const;
 /** The parts of the replicated state that show which nodes may still run a definition. */
 export interface Ownership {
   readonly ownershipRecords: OwnershipRecords;
-  readonly members: ReadonlyMap<string, MemberRecord>;
+  readonly members: ReadonlyMap<string, NodeRecord>;
 }
 
 /**
@@ -66,11 +66,11 @@ export class RetiredResources {
     const [old, present] = [new Set(before.resources), new Set(after.resources)];
     const changed = after.resources.filter((each) => !old.has(each)).flatMap(definitionsOf);
     const named = new Map(changed.map((each) => [each.id, each]));
-    const isAway = (definition: Definition) => absentHolders(definition, ownership).length > 0;
+    const isAway = (definition: Definition) => absentOwners(definition, ownership).length > 0;
     const facts = new ConfigurationFacts(before);
     // An absent owner cannot stop the instance first, so a mere resemblance blocks a new resource.
     const blocksSimilar = (definition: Definition) =>
-      absentHolders(definition, ownership).some(({ instance }) => Number.isFinite(facts.limitOf(instance)));
+      absentOwners(definition, ownership).some(({ instance }) => Number.isFinite(facts.limitOf(instance)));
     const deleted = withTops(before.resources.filter((top) => !present.has(top)))
       .filter(({ definition }) => !named.has(definition.id))
       .map((each) => ({
@@ -115,31 +115,31 @@ function withTops(resources: readonly Resource[]): Pick<Retired, 'definition' | 
 }
 
 function ownershipRecordsOf(
-  { definition, retirement: { holders } }: Retired,
+  { definition, retirement: { holders: owners } }: Retired,
   ownershipRecords: OwnershipRecords,
 ): OwnershipRecord[] {
   const all = ownershipRecords.of(definition);
-  if (holders === undefined) return all;
+  if (owners === undefined) return all;
   return all.filter(({ instance, node, incarnation }) =>
-    holders.some(
+    owners.some(
       (each) => each.instance === instance && each.node === node && each.incarnation === incarnation,
     ),
   );
 }
 
-function absentHolders(definition: Definition, { ownershipRecords, members }: Ownership): OwnershipRecord[] {
+function absentOwners(definition: Definition, { ownershipRecords, members }: Ownership): OwnershipRecord[] {
   return ownershipRecords.of(definition).filter((holder) => isAbsent(members, holder));
 }
 
 function hasAbsentOwner({ ownershipRecords, members }: Ownership): boolean {
-  for (const holders of ownershipRecords.holders.values())
-    if (holders.some((each) => isAbsent(members, each))) return true;
+  for (const owners of ownershipRecords.owners.values())
+    if (owners.some((each) => isAbsent(members, each))) return true;
   return false;
 }
 
 function superseded(retirement: Retirement, ownership: Ownership): Retirement {
-  const holders = entriesOf(retirement).flatMap(({ definition }) => absentHolders(definition, ownership));
-  return { ...retirement, holders };
+  const owners = entriesOf(retirement).flatMap(({ definition }) => absentOwners(definition, ownership));
+  return { ...retirement, holders: owners };
 }
 
 /** Splits off the deleted definitions whose ids are configured again. Only absent owners can still run those. */

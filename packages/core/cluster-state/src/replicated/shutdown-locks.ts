@@ -1,18 +1,18 @@
 import type { ConfigurationFacts } from '@holdfast/model';
-import type { MemberRecord } from './member-record.ts';
+import type { NodeRecord } from './node-record.ts';
 import type { StateFields } from './state-fields.ts';
 
 /** A resource that is reserved for the node on which it ran when that node began to shut down. */
 export interface ShutdownLock {
   readonly resource: string;
-  readonly member: MemberRecord;
+  readonly member: NodeRecord;
   /** Epoch seconds. */
   readonly sinceSeconds: number;
 }
 
 /** Returns the recorded locks that are in effect: they have not expired, and no other node owns the resource. */
 export function shutdownLocks(
-  { members, holders }: Pick<StateFields, 'members' | 'holders'>,
+  { members, owners }: Pick<StateFields, 'members' | 'owners'>,
   facts: ConfigurationFacts,
   wallMs: number,
 ): ShutdownLock[] {
@@ -23,9 +23,7 @@ export function shutdownLocks(
     .flatMap((member) => (member.locks ?? []).map((each) => ({ ...each, member })))
     .filter(({ sinceSeconds }) => limit === 0 || Math.floor(wallMs / 1000) <= sinceSeconds + limit)
     .filter(({ resource }) => isLockable(facts, resource))
-    .filter(({ resource, member }) =>
-      (holders.get(resource) ?? []).every(({ node }) => node === member.name),
-    );
+    .filter(({ resource, member }) => (owners.get(resource) ?? []).every(({ node }) => node === member.name));
 }
 
 /** Returns true for a configured primitive outside clones and bundles. Pacemaker locks no others. */
@@ -47,5 +45,5 @@ export function setLocks(
   const named = new Set(resources);
   const others = (member.locks ?? []).filter(({ resource }) => !named.has(resource));
   const added = sinceSeconds === undefined ? [] : resources.map((resource) => ({ resource, sinceSeconds }));
-  state.updateMember(member, { locks: [...others, ...added] });
+  state.updateNode(member, { locks: [...others, ...added] });
 }

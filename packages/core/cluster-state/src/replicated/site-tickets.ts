@@ -49,11 +49,11 @@ export class SiteTickets {
 
 /** Applies the command `siteTicket`. Renewals are not audited, because they would soon displace all other records. */
 export function applyTicketChange(
-  state: { readonly siteTickets: SiteTickets; memberVersion: number },
+  state: { readonly siteTickets: SiteTickets; nodeVersion: number },
   command: TicketCommand,
 ): CommandOutcome {
   const effect = state.siteTickets.change(command);
-  if (effect !== 'none') state.memberVersion++;
+  if (effect !== 'none') state.nodeVersion++;
   return effect === 'renewal' ? VOID : DONE;
 }
 

@@ -6,11 +6,11 @@ import {
   type TicketState,
 } from '@holdfast/model';
 import type { DrainSnapshot } from '@holdfast/operator-state';
-import type { AuditRecord, PageAuthority, PageToken, RecoveryReport } from '@holdfast/protocol';
-import type { Holder, StopFencingRecord } from '@holdfast/protocol/log';
+import type { AuditRecord, DashboardAuthority, DashboardToken, RecoveryReport } from '@holdfast/protocol';
+import type { Owner, StopFencingRecord } from '@holdfast/protocol/log';
 import type { ClaimsSnapshot } from './claims.ts';
 import type { ClusterTiming } from './cluster-timing.ts';
-import type { FencingConfirmation, Invitation, MemberRecord } from './member-record.ts';
+import type { FencingConfirmation, Invitation, NodeRecord } from './node-record.ts';
 import type { ReplacedIdentity } from './replaced-identities.ts';
 import type { OwnAttributes } from './replicated-attributes.ts';
 import type { Retirement } from './retirement.ts';
@@ -19,19 +19,19 @@ import type { UnprobedSnapshot } from './unprobed-resources.ts';
 
 /** Content of a snapshot of the replicated state, as JSON. */
 export interface SnapshotData<C = unknown> extends ClaimsSnapshot, DrainSnapshot, UnprobedSnapshot {
-  readonly members: readonly MemberRecord[];
+  readonly members: readonly NodeRecord[];
   /** Invitations that have not been used yet. */
   readonly tickets: readonly Invitation[];
-  readonly holders: readonly (readonly [string, readonly Holder[]])[];
+  readonly holders: readonly (readonly [string, readonly Owner[]])[];
   // The stored name for fencing confirmations.
   readonly proofs: readonly FencingConfirmation[];
   readonly audits: readonly AuditRecord[];
   readonly replaced: readonly ReplacedIdentity[];
   // In the next two stored names, "page" means the dashboard.
   /** Absent when there are none. */
-  readonly pageTokens?: readonly PageToken[];
+  readonly pageTokens?: readonly DashboardToken[];
   /** Absent when there is none. */
-  readonly pageAuthority?: PageAuthority;
+  readonly pageAuthority?: DashboardAuthority;
   /** Absent when there are none. */
   readonly siteTickets?: readonly TicketState[];
   /** Absent when there are none. */

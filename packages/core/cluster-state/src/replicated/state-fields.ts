@@ -6,12 +6,12 @@ import {
 } from '@holdfast/model';
 import { AuditTrail, DashboardCredentials, DrainLock } from '@holdfast/operator-state';
 import type { RecoveryReport } from '@holdfast/protocol';
-import type { Holder, StopFencingRecord } from '@holdfast/protocol/log';
+import type { Owner, StopFencingRecord } from '@holdfast/protocol/log';
 import { Claims } from './claims.ts';
 import { NO_CLUSTER_TIMING } from './cluster-timing.ts';
-import type { FencingConfirmation, Invitation, MemberRecord } from './member-record.ts';
+import type { FencingConfirmation, Invitation, NodeRecord } from './node-record.ts';
 import { OwnershipRecords } from './ownership-records.ts';
-import { RemovedMembers } from './removed-members.ts';
+import { RemovedNodes } from './removed-nodes.ts';
 import { ReplacedIdentities } from './replaced-identities.ts';
 import { ReplicatedAttributes } from './replicated-attributes.ts';
 import { RetiredResources } from './retired-resources.ts';
@@ -22,15 +22,15 @@ import { UnprobedResources } from './unprobed-resources.ts';
 
 /** The fields of `ReplicatedState`, on which the functions that apply single commands work. */
 export class StateFields {
-  readonly members = new Map<string, MemberRecord>();
+  readonly members = new Map<string, NodeRecord>();
   readonly invitations = new Map<string, Invitation>();
   readonly ownershipRecords = new OwnershipRecords();
   /** Per instance, the incarnations that may be running it. An instance without owners has no entry. */
-  readonly holders: ReadonlyMap<string, readonly Holder[]> = this.ownershipRecords.holders;
+  readonly owners: ReadonlyMap<string, readonly Owner[]> = this.ownershipRecords.owners;
   readonly confirmations = new Map<string, FencingConfirmation>();
   /** By resource. */
   readonly stopFencings = new Map<string, StopFencingRecord>();
-  readonly removed = new RemovedMembers();
+  readonly removed = new RemovedNodes();
   readonly audits = new AuditTrail();
   readonly attributes = new ReplicatedAttributes();
   readonly replaced = new ReplacedIdentities();
@@ -62,8 +62,8 @@ export class StateFields {
   timing = NO_CLUSTER_TIMING;
   hash = EMPTY_HASH;
   /** Incremented whenever nodes, invitations, addresses, tickets or drains change. */
-  memberVersion = 0;
-  /** Like `memberVersion`, but only for identities, addresses, votes and invitations, not for the state of a node. */
+  nodeVersion = 0;
+  /** Like `nodeVersion`, but only for identities, addresses, votes and invitations, not for the state of a node. */
   listVersion = 0;
 
   /** Returns true if any incarnation of a node may own an instance or use a cluster filesystem. */
@@ -72,12 +72,12 @@ export class StateFields {
   }
 
   /** Updates a node's record, and drops its transient attributes if it is no longer admitted. */
-  updateMember(member: MemberRecord, changes: Partial<MemberRecord>): void {
+  updateNode(member: NodeRecord, changes: Partial<NodeRecord>): void {
     // A node that fails has not shut down cleanly, so its resources must be recovered.
     const hasFailed = changes.status === 'lost' || changes.status === 'fenced';
     this.members.set(member.name, { ...member, ...changes, ...(hasFailed && member.locks && { locks: [] }) });
     if (changes.status !== undefined && changes.status !== 'admitted') this.attributes.forget(member.name);
-    this.memberVersion++;
+    this.nodeVersion++;
     if ('addresses' in changes || 'voter' in changes) this.listVersion++;
   }
 }

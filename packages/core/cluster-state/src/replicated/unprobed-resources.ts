@@ -1,5 +1,5 @@
 import { type Configuration, primitivesOf, type Resource } from '@holdfast/model';
-import type { MemberRecord } from './member-record.ts';
+import type { NodeRecord } from './node-record.ts';
 
 /** Lowest feature level at which the log records which resources a node has yet to probe. */
 export const UNPROBED_LEVEL = 10;
@@ -34,12 +34,12 @@ export class UnprobedResources {
     );
   }
 
-  isUnprobedBy({ probedIndex = 0 }: MemberRecord, resource: string): boolean {
+  isUnprobedBy({ probedIndex = 0 }: NodeRecord, resource: string): boolean {
     return (this.#since.get(resource) ?? 0) > probedIndex;
   }
 
   /** Returns the resources that a node has yet to probe. */
-  of(member: MemberRecord): string[] {
+  of(member: NodeRecord): string[] {
     if ((member.probedIndex ?? 0) >= this.newestIndex) return [];
     return [...this.#since.keys()].filter((id) => this.isUnprobedBy(member, id));
   }

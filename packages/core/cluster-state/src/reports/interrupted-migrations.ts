@@ -1,10 +1,10 @@
 import { OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
-import type { Holder } from '@holdfast/protocol/log';
+import type { Owner } from '@holdfast/protocol/log';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import { isNotInstalled, newestRecord, provesStopped } from './history-records.ts';
 import { progressOf } from './migration-progress.ts';
 
-type OwnedState = Pick<ReplicatedState, 'holders' | 'ownershipRecords' | 'members'>;
+type OwnedState = Pick<ReplicatedState, 'owners' | 'ownershipRecords' | 'members'>;
 
 /** Returns true if the history on a migration target ends with a successful `migrate_from` or `start`. */
 export function hasArrived({ operations }: ResourceHistory): boolean {
@@ -35,8 +35,8 @@ export function isFoundActive(history: ResourceHistory | undefined): boolean {
  * @param atSource the instance's history as reported by the current incarnation of the source, if any
  */
 export function isInterrupted(
-  { holders, members }: OwnedState,
-  { from, node: target }: Holder,
+  { owners, members }: OwnedState,
+  { from, node: target }: Owner,
   history: ResourceHistory,
   atSource: ResourceHistory | undefined,
 ): boolean {
@@ -48,7 +48,7 @@ export function isInterrupted(
   // A restarted source has no record of the migration, so a start on the target would merely wait for its probe.
   if (source?.incarnation !== from.incarnation && !isFoundActive(atSource)) return true;
   // The source still owns the instance, so the policy engine can decide from the histories of both nodes.
-  if (isPresent && holders.get(history.id)?.some(({ node }) => node === from.node)) return false;
+  if (isPresent && owners.get(history.id)?.some(({ node }) => node === from.node)) return false;
   return !isPresent || source.incarnation !== from.incarnation || !provesStopped(history);
 }
 
@@ -79,18 +79,18 @@ export function withFailedMigration(history: ResourceHistory, source: string): R
 
 /** Yields the instances whose live migration is not known to be complete, with the target's ownership record. */
 export function* openMigrations({
-  holders,
+  owners,
   ownershipRecords,
-}: OwnedState): Generator<[string, Required<Pick<Holder, 'from'>> & Holder]> {
+}: OwnedState): Generator<[string, Required<Pick<Owner, 'from'>> & Owner]> {
   for (const instance of ownershipRecords.arriving)
-    for (const { from, ...holder } of holders.get(instance) ?? [])
-      if (from) yield [instance, { ...holder, from }];
+    for (const { from, ...owner } of owners.get(instance) ?? [])
+      if (from) yield [instance, { ...owner, from }];
 }
 
 /** Returns the instances that a lost node may still be migrating. No stop on the target is final before fencing. */
 export function sentByLostNodes(state: OwnedState): string[] {
   return [...openMigrations(state)]
     .filter(([, { from }]) => state.members.get(from.node)?.status === 'lost')
-    .filter(([instance, { from }]) => state.holders.get(instance)?.some(({ node }) => node === from.node))
+    .filter(([instance, { from }]) => state.owners.get(instance)?.some(({ node }) => node === from.node))
     .map(([instance]) => instance);
 }

@@ -6,7 +6,7 @@ import {
   ownershipSubject,
   type ResourceHistory,
 } from '@holdfast/model';
-import type { MemberRecord } from '../replicated/member-record.ts';
+import type { NodeRecord } from '../replicated/node-record.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import { newestRecord } from './history-records.ts';
 import type { ReportedState } from './report-registry.ts';
@@ -24,7 +24,7 @@ const UNUSABLE: ReadonlySet<number> = new Set([2, 3, 4, 5, 6]);
  */
 export function neverRan(
   { ownershipRecords }: Pick<ReplicatedState, 'ownershipRecords'>,
-  { name }: Pick<MemberRecord, 'name'>,
+  { name }: Pick<NodeRecord, 'name'>,
   { bootSince }: Pick<ReportedState, 'bootSince'>,
   history: ResourceHistory,
 ): boolean {
@@ -65,7 +65,7 @@ export function asNeverRan(history: ResourceHistory): ResourceHistory {
 /** Returns why the agent cannot manage a resource on a node where it never ran, or undefined if it can. */
 export function whyUnusable(
   state: Pick<ReplicatedState, 'ownershipRecords'>,
-  member: Pick<MemberRecord, 'name'>,
+  member: Pick<NodeRecord, 'name'>,
   entry: Pick<ReportedState, 'bootSince'>,
   history: ResourceHistory,
 ): string | undefined {

@@ -11,7 +11,7 @@ import { INSTANCES, NODES, RandomLog } from './random-log.ts';
 
 /** Fields on whose values no decision depends: change counters, the current log index, and a waiting lock's cache. */
 const LOCAL_FIELDS = new Set([
-  'ReplicatedState.memberVersion',
+  'ReplicatedState.nodeVersion',
   'ReplicatedState.listVersion',
   'SiteTickets.placementVersion',
   'AuditTrail.count',

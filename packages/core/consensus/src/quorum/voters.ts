@@ -42,7 +42,7 @@ export function voter(name: string, witness = false): Voter {
  *
  * @throws AssertionFailure if a weight is not 1 or a name is repeated
  */
-export function makeMembers(
+export function makeNodes(
   voters: readonly Voter[],
   learners: readonly string[] = [],
   object?: WitnessObject,

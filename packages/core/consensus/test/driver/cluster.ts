@@ -1,4 +1,4 @@
-import { bootstrapState, makeMembers, voter } from '../../src/index.ts';
+import { bootstrapState, makeNodes, voter } from '../../src/index.ts';
 import type { Command } from './context.ts';
 
 export const cluster: Command = {
@@ -6,7 +6,7 @@ export const cluster: Command = {
   help: 'cluster a b c! : starts voters with one list; ! marks a witness',
   run(context, words) {
     const voters = words.map((text) => voter(text.replace('!', ''), text.endsWith('!')));
-    const state = bootstrapState(makeMembers(voters));
+    const state = bootstrapState(makeNodes(voters));
     for (const { name } of voters) context.world.add(name, state);
     context.settleAll();
   },

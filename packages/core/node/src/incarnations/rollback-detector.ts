@@ -5,8 +5,8 @@ import { NEVER, type StoreOperation } from '@holdfast/ports';
 import type { Envelope, PeerMessage, PledgeNews, RememberedLife } from '@holdfast/protocol';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
 import type { LeaderRole } from '../leader/leader-role.ts';
-import type { MemberList } from '../member-list.ts';
 import type { Uses } from '../node-context.ts';
+import type { NodeList } from '../node-list.ts';
 import type { IncarnationHistory } from './incarnation-history.ts';
 import { PeerMemory, type RememberedPeer } from './peer-memory.ts';
 
@@ -50,7 +50,7 @@ export interface RollbackDetectorParts {
   /** The store's records as of startup. */
   readonly records: ReadonlyMap<string, unknown>;
   readonly persist: (batch: readonly StoreOperation[], done: () => void) => void;
-  readonly members: MemberList;
+  readonly members: NodeList;
   readonly leases: LeaseGranter;
   readonly leaderRole: LeaderRole;
   /** Called when this store turns out to be outdated. The daemon must not exit while `isAnnouncing` is true. */

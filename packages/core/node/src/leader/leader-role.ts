@@ -1,7 +1,7 @@
 import type { FenceService } from '@holdfast/fencing';
 import type { NewestReport } from '@holdfast/status';
 import type { LeaseGranter } from '../authority/lease-granter.ts';
-import type { LocalMember } from '../member/local-member.ts';
+import type { LocalNode } from '../local/local-node.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { TieBreak } from '../tie/tie-break.ts';
 import type { CreateDrains } from './drains.ts';
@@ -9,7 +9,7 @@ import { Leadership } from './leadership.ts';
 
 /** The node components that the leader role uses. */
 export interface LeaderRoleParts {
-  readonly member: LocalMember;
+  readonly member: LocalNode;
   readonly leases: LeaseGranter;
   readonly fenceService: FenceService;
   readonly tieBreak: TieBreak;

@@ -36,14 +36,14 @@ import { FenceCoordinator } from './fencing/fence-coordinator.ts';
 import { FenceHosts } from './fencing/fence-hosts.ts';
 import { TransitionFencing } from './fencing/transition-fencing.ts';
 import { MaintenanceExpiry } from './maintenance-expiry.ts';
-import { Admissions } from './members/admissions.ts';
-import { AttributeCoordinator } from './members/attribute-coordinator.ts';
-import { FeatureLevels } from './members/feature-levels.ts';
-import { RebootedDlmMembers } from './members/rebooted-dlm-members.ts';
-import { ReportResync } from './members/report-resync.ts';
-import { UnsafeRecoveryAcks } from './members/unsafe-recovery-acks.ts';
-import { WithdrawalAcks } from './members/withdrawal-acks.ts';
-import { WitnessObjectRotation } from './members/witness-object-rotation.ts';
+import { Admissions } from './nodes/admissions.ts';
+import { AttributeCoordinator } from './nodes/attribute-coordinator.ts';
+import { FeatureLevels } from './nodes/feature-levels.ts';
+import { RebootedDlmMembers } from './nodes/rebooted-dlm-members.ts';
+import { ReportResync } from './nodes/report-resync.ts';
+import { UnsafeRecoveryAcks } from './nodes/unsafe-recovery-acks.ts';
+import { WithdrawalAcks } from './nodes/withdrawal-acks.ts';
+import { WitnessObjectRotation } from './nodes/witness-object-rotation.ts';
 import { ClaimExpiry } from './ownership/claim-expiry.ts';
 import { DiscoveredInstances } from './ownership/discovered-instances.ts';
 import { OwnershipTracker } from './ownership/ownership-tracker.ts';
@@ -77,7 +77,7 @@ export class Leadership {
   /** Components that are advanced in this order. The planner comes after the components that it depends on. */
   readonly #parts: readonly TimedPart[];
   readonly #context: NodeContext;
-  #memberVersion = -1;
+  #nodeVersion = -1;
   #configIndex = -1;
   #planned: Configuration | undefined;
   #ended = false;
@@ -272,8 +272,8 @@ export class Leadership {
       this.#levels.advance();
       return;
     }
-    if (this.#memberVersion !== state.memberVersion || this.#configIndex !== state.configIndex) {
-      this.#memberVersion = state.memberVersion;
+    if (this.#nodeVersion !== state.nodeVersion || this.#configIndex !== state.configIndex) {
+      this.#nodeVersion = state.nodeVersion;
       if (this.#configIndex !== state.configIndex) {
         const { configuration } = state.configuration;
         this.schedule.reconfigured(this.#planned, configuration);

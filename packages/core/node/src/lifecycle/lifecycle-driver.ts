@@ -1,5 +1,5 @@
 import type { LeaderRole } from '../leader/leader-role.ts';
-import type { LocalMember } from '../member/local-member.ts';
+import type { LocalNode } from '../local/local-node.ts';
 import type { Uses } from '../node-context.ts';
 import type { Lifecycle, LifecycleState } from './lifecycle-machine.ts';
 
@@ -9,13 +9,13 @@ type Context = Uses<'outbox' | 'lifecycle' | 'dirtyFlags' | 'nowMs'>;
 export class LifecycleDriver {
   readonly #context: Context;
   readonly #lifecycle: Lifecycle;
-  readonly #member: LocalMember;
+  readonly #member: LocalNode;
   readonly #leaderRole: LeaderRole;
   /** The facts last sent to the statechart, as a bit mask. `#lastState` is the state that resulted. */
   #lastFacts = -1;
   #lastState: LifecycleState = 'joining';
 
-  constructor(context: Context, parts: { member: LocalMember; leaderRole: LeaderRole }) {
+  constructor(context: Context, parts: { member: LocalNode; leaderRole: LeaderRole }) {
     this.#context = context;
     this.#lifecycle = context.lifecycle;
     this.#member = parts.member;

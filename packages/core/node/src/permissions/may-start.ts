@@ -2,8 +2,8 @@ import {
   blocksUnprobed,
   instanceLimit,
   isAbsent,
-  type MemberRecord,
   mayBeRenamedTo,
+  type NodeRecord,
   type ReplicatedState,
   serviceKeys,
 } from '@holdfast/cluster-state';
@@ -33,13 +33,13 @@ interface KeptInstance {
 }
 
 /** Returns whether a leader has admitted this very incarnation (rule 6). */
-export function isAdmitted(record: MemberRecord | undefined, incarnation: number): boolean {
+export function isAdmitted(record: NodeRecord | undefined, incarnation: number): boolean {
   return record?.status === 'admitted' && record.incarnation === incarnation;
 }
 
 /** Returns why an incarnation may start nothing, or null (rules 5 and 6). */
 export function whyNoAuthority(
-  record: MemberRecord | undefined,
+  record: NodeRecord | undefined,
   incarnation: number,
   hasLease: boolean,
 ): string | null {
@@ -50,7 +50,7 @@ export function whyNoAuthority(
 
 /** Returns why a node's own log does not let it start, promote or migrate an instance, or null (S2). */
 export function whyNotGranted(
-  state: Pick<ReplicatedState, 'holders'>,
+  state: Pick<ReplicatedState, 'owners'>,
   self: Self,
   action: GraphAction,
 ): string | null {
@@ -59,7 +59,7 @@ export function whyNotGranted(
   const instance = requiredOwnership(action);
   if (instance === undefined) return null;
   const owner = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? self.name) : self.name;
-  const granted = (state.holders.get(instance) ?? []).some(
+  const granted = (state.owners.get(instance) ?? []).some(
     ({ node, incarnation }) => node === owner && (owner !== self.name || incarnation === self.incarnation),
   );
   return granted ? null : `the replicated log does not assign the resource to ${owner}`;
@@ -70,7 +70,7 @@ export function whyNotGranted(
  * after a report of this node has released it, or after this node has been fenced.
  */
 export function whyNoRestart(
-  state: Pick<ReplicatedState, 'holders' | 'members'>,
+  state: Pick<ReplicatedState, 'owners' | 'members'>,
   facts: ConfigurationFacts,
   self: Self,
   { id, isKept, migration }: KeptInstance,
@@ -78,13 +78,13 @@ export function whyNoRestart(
   if (!isAdmitted(state.members.get(self.name), self.incarnation)) return 'this incarnation is not admitted';
   if (facts.promotedRole(id) !== undefined) return 'only a leader decides on the roles of its instances';
   if (facts.prefersAvailability(id)) return 'it has a recovery of its own (rule 30)';
-  const holders = state.holders.get(id) ?? [];
-  const isGranted = holders.some(
+  const owners = state.owners.get(id) ?? [];
+  const isGranted = owners.some(
     ({ node, incarnation }) => node === self.name && incarnation === self.incarnation,
   );
   if (!isGranted) return 'the replicated log does not assign it to this incarnation';
   // This log had the target's record before the migration began. Its release shows that the target has no instance.
-  if (migration !== undefined && holders.length > 1)
+  if (migration !== undefined && owners.length > 1)
     return 'a live migration may have left it on another node';
   return isKept ? null : 'it may have been released';
 }
@@ -120,11 +120,11 @@ export function rivalsOf(
       !promotedRole &&
       !ownershipSubject(instance).promotedRole &&
       (instance === resource) !== (wanted.instance === resource);
-    for (const holder of ownershipRecords.holders.get(instance) ?? []) {
-      const { node, incarnation } = holder;
+    for (const owner of ownershipRecords.owners.get(instance) ?? []) {
+      const { node, incarnation } = owner;
       const isOther = node !== source && (node !== wanted.node || incarnation !== wanted.incarnation);
-      if (instance === wanted.instance ? isOther : isOtherForm && isAbsent(members, holder))
-        rivals.push({ instance, ...holder });
+      if (instance === wanted.instance ? isOther : isOtherForm && isAbsent(members, owner))
+        rivals.push({ instance, ...owner });
     }
   }
   const id = facts.definitionOf(resource)?.id ?? resource;

@@ -1,8 +1,8 @@
 import { resourceIdOf, ticketExpiryMs, ticketLapse } from '@holdfast/model';
 import type { OperationExecutor } from '@holdfast/operations';
 import { NEVER } from '@holdfast/ports';
-import type { LocalMember } from '../member/local-member.ts';
-import { stopOrDemoteTimeout } from '../member/stop-timeout.ts';
+import type { LocalNode } from '../local/local-node.ts';
+import { stopOrDemoteTimeout } from '../local/stop-timeout.ts';
 import type { Uses } from '../node-context.ts';
 import { ticketTimeMs, withdrawnTicketUses } from './lost-tickets.ts';
 import { resourcesUnorderedWith } from './unordered-resources.ts';
@@ -20,12 +20,12 @@ const POLL_MS = 500;
 export class ExpiryEnforcer {
   readonly #context: Context;
   readonly #operations: OperationExecutor;
-  readonly #lease: LocalMember['lease'];
+  readonly #lease: LocalNode['lease'];
   /** The operations that this node has run by itself, such as `stop web`. Each is tried once. */
   readonly #tried = new Set<string>();
   #actAtMs = NEVER;
 
-  constructor(context: Context, { operations, lease }: Pick<LocalMember, 'operations' | 'lease'>) {
+  constructor(context: Context, { operations, lease }: Pick<LocalNode, 'operations' | 'lease'>) {
     this.#lease = lease;
     this.#context = context;
     this.#operations = operations;

@@ -46,7 +46,7 @@ export function withdrawnTicketUses(
 ): TicketUse[] {
   const { replica, autonomy, options } = context;
   const wallMs = ticketTimeMs(context);
-  const { siteTickets, holders } = replica.state;
+  const { siteTickets, owners } = replica.state;
   const { configuration } = replica.state.configuration;
   // While there is a leader, only its clock decides that a grant has expired.
   const usable = siteTickets.list.filter(
@@ -59,7 +59,7 @@ export function withdrawnTicketUses(
     const { resource } = ownershipSubject(instance);
     // The grant of the role precedes the withdrawal in the log, so a node that knows of the one knows of the other.
     const mayBePromoted = () =>
-      holders.get(promotedOwnership(resource))?.some(({ node }) => node === options.name) &&
+      owners.get(promotedOwnership(resource))?.some(({ node }) => node === options.name) &&
       slots.mayBePromoted(instance);
     return (ticketNeeds(configuration).get(resource) ?? [])
       .filter(

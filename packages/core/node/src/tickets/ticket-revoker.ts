@@ -1,4 +1,4 @@
-import type { MemberRecord } from '@holdfast/cluster-state';
+import type { NodeRecord } from '@holdfast/cluster-state';
 import {
   isGrantOverdue,
   isTrue,
@@ -131,7 +131,7 @@ export class TicketRevoker {
     this.#release(true);
   }
 
-  #isAwaited({ name }: MemberRecord): boolean {
+  #isAwaited({ name }: NodeRecord): boolean {
     const { timing, membership, waits } = this.#context;
     const detections = membership.stateOf(name) === 'alive' ? REACHABLE_DETECTIONS : 1;
     return (

@@ -12,7 +12,7 @@ import { assert, NEVER } from '@holdfast/ports';
 import type { ApiResponse } from '@holdfast/protocol';
 import { RETRY_MS } from '../authority/witness-objects.ts';
 import type { PeerFinding } from '../io.ts';
-import type { LocalMember } from '../member/local-member.ts';
+import type { LocalNode } from '../local/local-node.ts';
 import type { NodeContext } from '../node-context.ts';
 import { type JointAuthority, nextJointAuthority, whyNotAlone } from '../permissions/may-continue-alone.ts';
 import { CLAIM_TURN_MS } from '../timing.ts';
@@ -29,9 +29,9 @@ import {
   isFencing,
   NO_TIE,
   nextTie,
-  type Proof,
   TIE_CHART,
   type Tie,
+  type TieConfirmation,
   type TieEvent,
   usesDevices,
   viewOf,
@@ -51,7 +51,7 @@ type Confirmation = Omit<NonNullable<SoleVoterFacts['proof']>, 'confirmedAt'>;
 export class TieBreak {
   readonly silentPeers: SilentPeers;
   readonly #context: NodeContext;
-  readonly #member: LocalMember;
+  readonly #member: LocalNode;
   readonly #service: FenceService;
   readonly #devices: TieDevices;
   readonly #conditions: TieConditions;
@@ -73,7 +73,7 @@ export class TieBreak {
 
   constructor(
     context: NodeContext,
-    parts: { member: LocalMember; runner: Runner; fenceService: FenceService },
+    parts: { member: LocalNode; runner: Runner; fenceService: FenceService },
   ) {
     const { member, runner, fenceService: service } = parts;
     const responses: DeviceResponses = new Map();
@@ -132,7 +132,7 @@ export class TieBreak {
   }
 
   /** Returns the fencing confirmation that the sole voter must commit first as leader, once. */
-  takeConfirmation(): Proof | undefined {
+  takeConfirmation(): TieConfirmation | undefined {
     if (this.#tie.state !== 'won') return undefined;
     const { proof } = this.#tie;
     this.#send({ kind: 'recorded' });
@@ -496,7 +496,7 @@ export class TieBreak {
       this.#requests.failed(problem);
       return;
     }
-    const proof: Proof = {
+    const proof: TieConfirmation = {
       kind: 'proof',
       ...confirmation,
       atMs: wallMs,

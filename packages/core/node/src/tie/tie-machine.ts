@@ -61,7 +61,7 @@ export const TIE_CHART = {
 
 type TieStateName = keyof typeof TIE_CHART.states;
 
-export type Proof = Extract<ReplicatedCommand, { kind: 'proof' }>;
+export type TieConfirmation = Extract<ReplicatedCommand, { kind: 'proof' }>;
 
 /** When this node may begin its claim, and why not sooner. */
 interface ClaimTurn {
@@ -72,7 +72,7 @@ interface ClaimTurn {
 interface Victory {
   readonly by: 'fencing' | 'operator' | 'witness object';
   /** The confirmation of the fencing, which this node commits first as the leader. */
-  readonly proof?: Proof | undefined;
+  readonly proof?: TieConfirmation | undefined;
   /** Since when this node has listened for a peer that it has never seen. */
   readonly listensSinceMs?: number | undefined;
 }

@@ -111,15 +111,15 @@ function isBeingVacated(context: Context, name: string): boolean {
 function whyPeerIsPreferred(context: Context, peer: string, wasLeader: boolean): string | undefined {
   const { replica, options, fenceSetup } = context;
   const { state, facts } = replica;
-  const { holders, ownershipRecords, members } = state;
+  const { owners, ownershipRecords, members } = state;
   const weights = new Map([options.name, peer].map((name) => [name, { importance: 0, count: 0 }]));
-  for (const [ownershipName, owners] of holders) {
+  for (const [ownershipName, held] of owners) {
     if (!isLimited(state, facts, ownershipName)) continue;
     const { resource, promotedRole } = ownershipSubject(ownershipName);
     const priority = scoreOr(facts.resolved.meta(resource).get('priority'), 0);
     // As in Pacemaker's `priority-fencing-delay`, a promoted instance adds 1 unless its priority is 0.
     const importance = priority + (promotedRole && priority !== 0 ? 1 : 0);
-    for (const { node } of owners) {
+    for (const { node } of held) {
       const weight = weights.get(node);
       if (!weight) continue;
       weight.importance += importance;

@@ -1,4 +1,4 @@
-import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
+import { bootCluster, fenceDevice, InMemoryWorld, joinNode, primitive } from '@holdfast/in-memory-cluster';
 import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 
@@ -63,7 +63,7 @@ describe('rule 15: a node that is partitioned from the majority', () => {
   function cutOff(values: Record<string, string>, devices = [fenceDevice()]): readonly string[] {
     const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2']);
-    joinMember(world, 'n1', 'n3', ['n1', 'n2', 'n3']);
+    joinNode(world, 'n1', 'n3', ['n1', 'n2', 'n3']);
     world.configure('n1', { resources: [...devices, primitive('web')], options: options(values) });
     world.run(5000, () => world.where('web').length === 1);
     world.run(4000);

@@ -1,4 +1,4 @@
-import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
+import { bootCluster, fenceDevice, InMemoryWorld, joinNode, primitive } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '../../src/index.ts';
 
@@ -169,7 +169,7 @@ test('rule 10: a node that left and is the only survivor continues after the sug
 describe('rule 13: two nodes and a witness', () => {
   function withWitness(): InMemoryWorld {
     const world = running();
-    joinMember(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
+    joinNode(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
     expect(world.run(10_000, () => votersOf(world, 'n1')?.length === 3)).toBe(true);
     world.run(2000);
     return world;

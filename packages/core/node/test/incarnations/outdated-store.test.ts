@@ -1,4 +1,4 @@
-import { bootCluster, InMemoryWorld, joinMember } from '@holdfast/in-memory-cluster';
+import { bootCluster, InMemoryWorld, joinNode } from '@holdfast/in-memory-cluster';
 import type { StoredEntry } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';
 
@@ -140,7 +140,7 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
     world.request(leader, confirm);
     world.run(1000);
     world.hosts.delete(name);
-    joinMember(world, leader, name, NAMES, `peer-${name}-new`);
+    joinNode(world, leader, name, NAMES, `peer-${name}-new`);
     world.run(5000, () => world.host(name).exit !== undefined);
     world.boot(name, `peer-${name}-new`);
     expect(world.run(10_000, () => voters().includes(name))).toBe(true);
@@ -161,7 +161,7 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
   test('from when its node was the sole voter is detected before the node becomes leader again', () => {
     const world = new InMemoryWorld();
     bootCluster(world, ['n1']);
-    joinMember(world, 'n1', 'n2', ['n1', 'n2']);
+    joinNode(world, 'n1', 'n2', ['n1', 'n2']);
     const backup = backupOf(world, 'n1');
     const newest = backup.entries.filter(({ kind }) => kind === 'voters').at(-1)?.payload;
     expect(newest).toMatchObject({ members: { voters: [{ name: 'n1' }], learners: ['n2'] } });
@@ -188,7 +188,7 @@ describe('a node with a newer member list', () => {
     world.request('n1', { kind: 'confirmFenced', node: 'n4', operator: 'me', reason: 'it is off' });
     world.run(1000);
     world.hosts.delete('n4');
-    joinMember(world, world.leader()?.name ?? '', 'n4', names, 'peer-n4-new');
+    joinNode(world, world.leader()?.name ?? '', 'n4', names, 'peer-n4-new');
     world.isolate('n5');
     world.run(5000, () => world.host('n4').exit !== undefined);
     world.boot('n4', 'peer-n4-new');

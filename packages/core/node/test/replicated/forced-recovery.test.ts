@@ -1,4 +1,4 @@
-import { bootstrapState, makeMembers, voter } from '@holdfast/consensus';
+import { bootstrapState, makeNodes, voter } from '@holdfast/consensus';
 import { runToCompletion } from '@holdfast/model';
 import type { StoredEntry, StoredState } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';
@@ -18,7 +18,7 @@ const first: FirstRecord = {
 const decision = { operator: 'ann', reason: 'fire', atMs: 1000 };
 
 function storeOf(...voters: string[]): StoredState {
-  const state = bootstrapState(makeMembers(voters.map((name) => voter(name))));
+  const state = bootstrapState(makeNodes(voters.map((name) => voter(name))));
   const entries: StoredEntry[] = [
     ...state.entries,
     { index: 2, term: 1, kind: 'noop', payload: null },
@@ -78,7 +78,7 @@ describe('forced recovery (rule 10)', () => {
     state.apply(4, [recover]);
     expect(state.members.get('n1')?.status).toBe('admitted');
     expect(state.members.get('n2')?.status).toBe('lost');
-    expect(state.holders.get('db')).toEqual([{ node: 'n2', incarnation: 1 }]);
+    expect(state.owners.get('db')).toEqual([{ node: 'n2', incarnation: 1 }]);
     expect(state.recovery).toMatchObject({ epoch: 1, operator: 'ann', reason: 'fire', barred: ['n2', 'n3'] });
     expect(state.audits.records.at(-1)).toMatchObject({ who: 'ann', reason: 'fire', atMs: 1000 });
     expect(state.audits.records.at(-1)?.action).toContain('after log index 3 are lost');

@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { bootCluster, fenceDevice, InMemoryWorld, joinMember, primitive } from '@holdfast/in-memory-cluster';
+import { bootCluster, fenceDevice, InMemoryWorld, joinNode, primitive } from '@holdfast/in-memory-cluster';
 import { changeToJson, OPERATIONS_PER_SLICE } from '@holdfast/model';
 import { type ApiRequest, type ApiResponse, encodeEnvelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
@@ -72,7 +72,7 @@ describe('a change too large to apply in one step', () => {
     expect(world.host('n3').node?.inspect().appliedIndex).toBe(0);
     expect(world.run(100, () => (world.host('n3').node?.inspect().appliedIndex ?? 0) > 0)).toBe(true);
     expect(world.steps - before).toBeGreaterThan(20);
-    joinMember(world, 'n1', 'n4', [...NAMES, 'n4']);
+    joinNode(world, 'n1', 'n4', [...NAMES, 'n4']);
     const isBack = (name: string) => world.host(name).node?.inspect().authority === true;
     expect(world.run(20_000, () => isBack('n3') && isBack('n4'))).toBe(true);
     world.run(1000);

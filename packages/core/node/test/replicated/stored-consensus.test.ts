@@ -1,8 +1,8 @@
-import { makeMembers, type Snapshot, voter } from '@holdfast/consensus';
+import { makeNodes, type Snapshot, voter } from '@holdfast/consensus';
 import { describe, expect, test } from 'vitest';
 import { putSnapshot, readConsensus, snapshotRecords } from '../../src/replicated/stored-consensus.ts';
 
-const members = makeMembers([voter('n1')]);
+const members = makeNodes([voter('n1')]);
 const snapshot = (data: string): Snapshot => ({ index: 7, term: 2, members, data });
 const LARGE = Array.from({ length: 100_000 }, (_, at) => `${at} é \u{1f525}`).join();
 

@@ -5,7 +5,7 @@ import {
   CrmCluster,
   fenceDevice,
   InMemoryWorld,
-  joinMember,
+  joinNode,
   primitive,
   service,
 } from '@holdfast/in-memory-cluster';
@@ -95,7 +95,7 @@ test('stopping the whole cluster revokes the ticket, even if the first leader af
 
 test('a witness that stays up during a power cut does not keep the ticket granted', () => {
   const world = site(['n1', 'n2']);
-  joinMember(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
+  joinNode(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
   world.run(3000);
   powerCycle(world, ['n1', 'n2'], 3000);
   expect(starts(world)).toBe(1);

@@ -24,14 +24,14 @@ const REASON = 'no longer installed, but the resource may still be running on th
  */
 export function withAgentMissingFailures(
   histories: readonly ResourceHistory[],
-  state: Pick<ReplicatedState, 'holders'>,
+  state: Pick<ReplicatedState, 'owners'>,
   node: string,
   { bootSince }: ReportedState,
 ): readonly ResourceHistory[] {
   if (!histories.some(isNotInstalled)) return histories;
   const held = new Set<string>();
-  for (const [instance, holders] of state.holders)
-    if (holders.some((each) => each.node === node && each.incarnation >= bootSince))
+  for (const [instance, owners] of state.owners)
+    if (owners.some((each) => each.node === node && each.incarnation >= bootSince))
       held.add(ownershipSubject(instance).resource);
   return histories.map((history) => {
     const mayBeRunning = isNotInstalled(history) && held.has(ownershipSubject(history.id).resource);
@@ -42,14 +42,14 @@ export function withAgentMissingFailures(
 /** Lets an instance whose probe could not run keep the promoted role that the log has granted to its node. */
 export function withGrantedRole(
   history: ResourceHistory,
-  { holders }: Pick<ReplicatedState, 'holders'>,
+  { owners }: Pick<ReplicatedState, 'owners'>,
   node: string,
 ): ResourceHistory {
   const isUnprobed = (record: OperationRecord) =>
     isBrokenAgentRecord(record) && record.operation === 'monitor' && record.rcCode === OCF.error;
   if (!history.operations.some(isUnprobed)) return history;
-  const owners = holders.get(promotedOwnership(ownershipSubject(history.id).resource)) ?? [];
-  if (!owners.some((each) => each.node === node)) return history;
+  const promoted = owners.get(promotedOwnership(ownershipSubject(history.id).resource)) ?? [];
+  if (!promoted.some((each) => each.node === node)) return history;
   const operations = history.operations.map((each) =>
     isUnprobed(each) ? { ...each, rcCode: OCF.promoted } : each,
   );

@@ -1,5 +1,5 @@
 import type {
-  MemberRecord,
+  NodeRecord,
   RecordedState,
   ReplicatedState,
   ReportedState,
@@ -28,7 +28,7 @@ export type ViewedState = RecordedState &
   Pick<
     ReplicatedState,
     | 'configuration'
-    | 'holders'
+    | 'owners'
     | 'stopAll'
     | 'retired'
     | 'siteTickets'
@@ -70,7 +70,7 @@ export interface ClusterViewOptions {
   readonly utcOffsetSeconds: number;
 }
 
-type ReadHistories = (member: MemberRecord, entry: ReportedState) => readonly ResourceHistory[];
+type ReadHistories = (member: NodeRecord, entry: ReportedState) => readonly ResourceHistory[];
 
 /** Translates the replicated configuration and the nodes' reports into CIB terms. `engineInput` adjusts the result. */
 export function clusterView(options: ClusterViewOptions, read: ReadHistories): ClusterInformation {
@@ -97,7 +97,7 @@ export function clusterView(options: ClusterViewOptions, read: ReadHistories): C
   };
 }
 
-function nodeState(options: ClusterViewOptions, member: MemberRecord, read: ReadHistories): NodeState {
+function nodeState(options: ClusterViewOptions, member: NodeRecord, read: ReadHistories): NodeState {
   const { reports, wallMs } = options;
   const { name, status, incarnation } = member;
   const base = { id: name, name };

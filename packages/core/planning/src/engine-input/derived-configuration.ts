@@ -10,7 +10,7 @@ import type { ClusterViewOptions } from './cluster-view.ts';
 import type { NodeRestriction } from './node-restrictions.ts';
 
 /** Gives every member an entry among the nodes, and omits the witnesses (rule 12). */
-export function withMembers(configuration: Configuration, { state }: ClusterViewOptions): Configuration {
+export function withNodes(configuration: Configuration, { state }: ClusterViewOptions): Configuration {
   const named = new Set(configuration.nodes.map(({ name }) => name));
   const added: ConfiguredNode[] = [...state.members.values()]
     .filter(({ name }) => !named.has(name))

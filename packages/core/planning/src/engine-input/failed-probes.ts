@@ -1,7 +1,7 @@
 import {
   asStopped,
   isFailedProbe,
-  type MemberRecord,
+  type NodeRecord,
   neverRan,
   newestRecord,
   type ReadOnlyNode,
@@ -47,7 +47,7 @@ export class FailedProbes {
   }
 
   /** Returns the history for the policy engine, with an inconclusive probe replaced by "not running". */
-  readonly read = (member: MemberRecord, entry: ReportedState, history: ResourceHistory): ResourceHistory =>
+  readonly read = (member: NodeRecord, entry: ReportedState, history: ResourceHistory): ResourceHistory =>
     this.#isInconclusive(member, entry, history) ? asStopped(history) : history;
 
   /** Returns true if the action is the retry of a failed probe that nothing needs to wait for. */
@@ -109,7 +109,7 @@ export class FailedProbes {
     return entry === undefined || entry.histories.has(resource);
   }
 
-  #isInconclusive(member: MemberRecord, entry: ReportedState, history: ResourceHistory): boolean {
+  #isInconclusive(member: NodeRecord, entry: ReportedState, history: ResourceHistory): boolean {
     const { replica } = this.#context;
     return (
       history.triedWith !== undefined &&

@@ -1,5 +1,5 @@
 import {
-  type MemberRecord,
+  type NodeRecord,
   type ReplicatedState,
   type Retirement,
   serviceKeys,
@@ -17,7 +17,7 @@ type OwnedState = Pick<ReplicatedState, 'ownershipRecords' | 'members' | 'retire
 export function blockedByFormerNames(
   state: OwnedState,
   facts: ConfigurationFacts,
-  absent: readonly MemberRecord['status'][],
+  absent: readonly NodeRecord['status'][],
 ): Map<string, Pick<OwnershipRecord, 'node' | 'instance'>> {
   const blocked = new Map<string, Pick<OwnershipRecord, 'node' | 'instance'>>();
   const away = [...state.members.values()].filter(({ status }) => absent.includes(status));

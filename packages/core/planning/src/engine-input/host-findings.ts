@@ -63,14 +63,14 @@ export function sbdRestrictions(sources: Sources): NodeRestriction[] {
 export function strayUnits(sources: Sources): NodeRestriction[] {
   const { state, facts } = sources;
   const reports = currentReports(sources);
-  return [...state.holders].flatMap(([resource, holders]) => {
+  return [...state.owners].flatMap(([resource, owners]) => {
     const { primitive, exclusive, prefersAvailability } = facts.primitives.get(resource) ?? {};
     if (!exclusive || prefersAvailability || !/^(systemd|service)$/.test(primitive?.class ?? '')) return [];
     const found = [...reports].flatMap(([node, { histories }]) =>
       wasOnlyFound(histories.get(resource)) ? node : [],
     );
     // A holder that reports the unit as stopped is about to be released.
-    const owner = holders.find(({ node }) => {
+    const owner = owners.find(({ node }) => {
       const history = reports.get(node)?.histories.get(resource);
       return !found.includes(node) && !(history && provesStopped(history));
     })?.node;

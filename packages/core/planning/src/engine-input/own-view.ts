@@ -1,5 +1,5 @@
 import {
-  type MemberRecord,
+  type NodeRecord,
   type OwnRecords,
   type ReadOnlyNode,
   ReportRegistry,
@@ -58,7 +58,7 @@ export function ownView(
 }
 
 /** Returns this node's record as if a leader had admitted this incarnation, which the log may not show. */
-export function asAdmitted({ replica, options, incarnation }: ReadOnlyNode): [string, MemberRecord][] {
+export function asAdmitted({ replica, options, incarnation }: ReadOnlyNode): [string, NodeRecord][] {
   const record = replica.state.members.get(options.name);
   return record ? [[record.name, { ...record, status: 'admitted', incarnation }]] : [];
 }

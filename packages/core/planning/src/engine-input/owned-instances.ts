@@ -1,7 +1,7 @@
 import type { ReplicatedState } from '@holdfast/cluster-state';
 import { bundleOfPart, type ConfigurationFacts, type OwnedInstance, ownershipSubject } from '@holdfast/model';
 
-type OwningState = Pick<ReplicatedState, 'ownershipRecords' | 'holders' | 'retired'>;
+type OwningState = Pick<ReplicatedState, 'ownershipRecords' | 'owners' | 'retired'>;
 
 /** Returns the instances that the log assigns to a node. Every leader derives the same from its ownership records. */
 export function ownedInstances(state: OwningState, facts: ConfigurationFacts, node: string): OwnedInstance[] {
@@ -19,7 +19,7 @@ export function ownedInstances(state: OwningState, facts: ConfigurationFacts, no
     id,
     ...agentOf(state, facts, id),
     ...(promoted.has(id) && { isPromoted: true }),
-    ...(state.holders.get(id)?.some((each) => each.node === node && each.from) && { isArriving: true }),
+    ...(state.owners.get(id)?.some((each) => each.node === node && each.from) && { isArriving: true }),
   }));
 }
 

@@ -2,7 +2,7 @@ import {
   definitionsOf,
   hasRecord,
   idsOf,
-  type MemberRecord,
+  type NodeRecord,
   namesIn,
   provesStopped,
   type ReplicatedState,
@@ -40,7 +40,7 @@ export interface ActiveRetired extends Retired {
  * arrived. Nothing else would probe that node.
  */
 export function activeRetired(
-  { retired, members, holders }: Pick<ReplicatedState, 'retired' | 'members' | 'holders'>,
+  { retired, members, owners }: Pick<ReplicatedState, 'retired' | 'members' | 'owners'>,
   reports: ReportRegistry,
 ): ReadonlyMap<string, ActiveRetired> {
   const active = new Map<string, ActiveRetired>();
@@ -56,7 +56,7 @@ export function activeRetired(
       if (known && history.copy !== undefined && !provesStopped(history)) add(known);
     }
   }
-  for (const [instance, all] of holders) {
+  for (const [instance, all] of owners) {
     const { resource } = ownershipSubject(instance);
     const known = retired.get(resource);
     if (known && all.some(({ node }) => reportsNoHistory(members.get(node), reports, instance)))
@@ -67,7 +67,7 @@ export function activeRetired(
 
 /** Returns true if the node is admitted and has reported, but has no history for the owned instance. */
 function reportsNoHistory(
-  member: MemberRecord | undefined,
+  member: NodeRecord | undefined,
   reports: ReportRegistry,
   ownershipName: string,
 ): boolean {
@@ -140,7 +140,7 @@ export function withRemoved(
 export function withoutProbesOfRenamed(
   configuration: Configuration,
   active: ReadonlyMap<string, ActiveRetired>,
-  { members, holders, configuration: stored }: Pick<ReplicatedState, 'members' | 'holders' | 'configuration'>,
+  { members, owners, configuration: stored }: Pick<ReplicatedState, 'members' | 'owners' | 'configuration'>,
   reports: ReportRegistry,
 ): Configuration {
   if (active.size === 0) return configuration;
@@ -159,7 +159,7 @@ export function withoutProbesOfRenamed(
       newNamesOf(retired).flatMap((newName) => [...(running.get(newName) ?? [])]),
     ]),
   );
-  for (const [instance, all] of holders) for (const { node } of all) note(instance, node);
+  for (const [instance, all] of owners) for (const { node } of all) note(instance, node);
   const configured = new Set(stored.configuration.resources.map(({ id }) => id));
   const skips = configuration.resources
     .filter(({ id }) => !configured.has(id))

@@ -22,14 +22,14 @@ export class TrackedInstances {
 
   /** Records the admitted nodes and owned instances that the log shows now. */
   scan(): void {
-    const { members, holders } = this.#context.replica.state;
+    const { members, owners } = this.#context.replica.state;
     const scan = ++this.#scans;
     const admitted = new Set<string>();
     for (const { name, status, incarnation } of members.values())
       if (status === 'admitted') admitted.add(incarnationKey(name, incarnation));
     for (const key of this.#firstSeen.keys()) if (!admitted.has(key)) this.#firstSeen.delete(key);
     for (const key of admitted) if (!this.#firstSeen.has(key)) this.#firstSeen.set(key, scan);
-    for (const [instance, all] of holders)
+    for (const [instance, all] of owners)
       if (
         all.some(
           ({ node, incarnation, arriving }) => !arriving && admitted.has(incarnationKey(node, incarnation)),
@@ -42,13 +42,13 @@ export class TrackedInstances {
 
   /** Returns true if the instance has an owner, or this leader has seen one. */
   wasOwned(instance: string): boolean {
-    return this.#lastSeen.has(instance) || this.#context.replica.state.holders.has(instance);
+    return this.#lastSeen.has(instance) || this.#context.replica.state.owners.has(instance);
   }
 
   /** Returns true if another node owned the instance during this node's incarnation, and this node does not. */
   wasOwnedElsewhere(member: string, instance: string): boolean {
-    const { members, holders } = this.#context.replica.state;
-    if (holders.get(instance)?.some(({ node }) => node === member)) return false;
+    const { members, owners } = this.#context.replica.state;
+    if (owners.get(instance)?.some(({ node }) => node === member)) return false;
     const since = this.#firstSeen.get(incarnationKey(member, members.get(member)?.incarnation ?? 0));
     const seen = this.#lastSeen.get(instance);
     return since !== undefined && seen !== undefined && seen >= since;

@@ -2,7 +2,7 @@ import { newestRecord, type ReplicatedState, type ReportRegistry } from '@holdfa
 import { type ActionGraph, type GraphAction, OP_STATUS, ownershipSubject } from '@holdfast/model';
 
 interface Sources {
-  readonly state: Pick<ReplicatedState, 'retired' | 'holders' | 'members'>;
+  readonly state: Pick<ReplicatedState, 'retired' | 'owners' | 'members'>;
   readonly reports: ReportRegistry;
   /** Returns true for an instance that is known to have had an owner. Its recovery must not wait. */
   readonly hasRun: (instance: string) => boolean;
@@ -39,10 +39,10 @@ function isDeleted({ state }: Sources, instance: string): boolean {
 
 function hasPendingStop(sources: Sources): boolean {
   const { state, reports } = sources;
-  return [...state.holders].some(
-    ([instance, holders]) =>
+  return [...state.owners].some(
+    ([instance, owners]) =>
       isDeleted(sources, instance) &&
-      holders.some(({ node }) => {
+      owners.some(({ node }) => {
         const history =
           state.members.get(node)?.status === 'admitted' && reports.get(node)?.histories.get(instance);
         const newest = history ? newestRecord(history) : undefined;

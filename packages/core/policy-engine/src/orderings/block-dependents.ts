@@ -57,8 +57,8 @@ function* dependentActions({ task, resource }: Action): Generator<Action, undefi
 /** Returns the colocations in which a resource is the primary, including those of a group's members. */
 function colocatedWith(subject: ResourceInstance): readonly Colocation[] {
   if (!subject.isGroup) return subject.colocatedWithThis;
-  const withMembers = subject.children.flatMap(({ colocatedWithThis }) => colocatedWithThis);
-  return [...subject.colocatedWithThis, ...withMembers.filter(({ internal }) => !internal)];
+  const withNodes = subject.children.flatMap(({ colocatedWithThis }) => colocatedWithThis);
+  return [...subject.colocatedWithThis, ...withNodes.filter(({ internal }) => !internal)];
 }
 
 /** Returns whether a child can complete a task. A child with no action for it may already be in the target state. */

@@ -7,7 +7,7 @@ import { replaceFileSync } from '@holdfast/store/files';
 import { processStartTime } from './marked-processes.ts';
 
 /** One node of a development cluster on this host. */
-export interface DevMember {
+export interface DevNode {
   readonly name: string;
   /** `host:port` per link. */
   readonly addresses: readonly string[];
@@ -29,7 +29,7 @@ export interface DevRecord {
   readonly supervisorPid: number;
   /** Start time of the supervisor process, used to detect PID reuse. */
   readonly supervisorStart?: string | undefined;
-  readonly members: readonly DevMember[];
+  readonly members: readonly DevNode[];
   /** The process that owns the nodes' namespaces; absent if the nodes are plain daemons on this host. */
   readonly machinesPid?: number;
 }
@@ -106,7 +106,7 @@ export interface DevLayoutOptions {
 }
 
 /** Computes the names, addresses and paths of the nodes without creating any files. */
-export function layOutMembers(options: DevLayoutOptions): DevMember[] {
+export function layOutNodes(options: DevLayoutOptions): DevNode[] {
   const id = createHash('sha256').update(options.directory).digest('hex').slice(0, 8);
   return Array.from({ length: options.nodes }, (_, index) => {
     const name = `n${index + 1}`;
@@ -133,10 +133,7 @@ export function layOutMembers(options: DevLayoutOptions): DevMember[] {
 }
 
 /** Writes a node's settings, and keeps any others that the user has added. @throws HoldfastError USAGE */
-export function writeMemberConfiguration(
-  member: DevMember,
-  settings: Readonly<Record<string, unknown>>,
-): void {
+export function writeNodeConfiguration(member: DevNode, settings: Readonly<Record<string, unknown>>): void {
   mkdirSync(member.directory, { recursive: true });
   const configuration = {
     ...existingSettings(member.configFile),
@@ -185,7 +182,7 @@ export function isSupervised({ supervisorPid, supervisorStart }: DevRecord): boo
 }
 
 /** @throws HoldfastError NO_SUCH_OBJECT */
-export function findMember(record: DevRecord, name: string): DevMember {
+export function findMember(record: DevRecord, name: string): DevNode {
   const member = record.members.find((candidate) => candidate.name === name);
   if (!member) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: name });
   return member;

@@ -4,7 +4,7 @@ import { hostname, networkInterfaces } from 'node:os';
 import { dirname } from 'node:path';
 import type { MemberTiming } from '@holdfast/client';
 import { decodeText } from '@holdfast/formats';
-import { HoldfastError, isMemberName, withoutPort } from '@holdfast/model';
+import { HoldfastError, isNodeName, withoutPort } from '@holdfast/model';
 import { replaceFileSync } from '@holdfast/store/files';
 
 /** Path of the installed daemon's node-local configuration. */
@@ -29,7 +29,7 @@ export function isConfigured(): boolean {
  * @throws HoldfastError USAGE for values that the daemon would reject, FILE_UNREADABLE, FILE_UNWRITABLE
  */
 export function writeLocalConfiguration({ name, addresses, timing }: LocalNodeSettings): void {
-  if (name !== undefined && !isMemberName(name))
+  if (name !== undefined && !isNodeName(name))
     refuse(`invalid node name "${name}": expected 1 to 63 letters, digits, dots, dashes or underscores`);
   for (const address of addresses ?? []) requireLocalAddress(address);
   const settings = {

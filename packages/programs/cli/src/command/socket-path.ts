@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DevMember, defaultDevDirectory, readDevRecord } from '@holdfast/admin';
+import { type DevNode, defaultDevDirectory, readDevRecord } from '@holdfast/admin';
 import { DEFAULT_SOCKET } from '@holdfast/client';
 import { readProcessStat } from '@holdfast/linux';
 
@@ -25,7 +25,7 @@ export function resolveSocket(
   return selected?.socket ?? DEFAULT_SOCKET;
 }
 
-function isDaemonRunning({ pidFile }: DevMember): boolean {
+function isDaemonRunning({ pidFile }: DevNode): boolean {
   try {
     const stat = readProcessStat(Number(readFileSync(pidFile, 'utf8')));
     return stat !== undefined && stat.state !== 'T' && stat.state !== 't';

@@ -26,7 +26,7 @@ import { nodeAttributeChange } from '@holdfast/node';
 import {
   type ApiRequest,
   type ApiResponse,
-  PAGE_ROLES,
+  DASHBOARD_ROLES,
   type PreviewAnswer,
   type StateAnswer,
   type StatusReport,
@@ -187,7 +187,7 @@ export class AccessControl {
 
   async #isExempt(peer: PeerIdentity | null): Promise<boolean> {
     if (peer === null) return false;
-    if (peer.visitor) return peer.visitor.roles.includes(PAGE_ROLES.operator);
+    if (peer.visitor) return peer.visitor.roles.includes(DASHBOARD_ROLES.operator);
     if (peer.uid === 0 || peer.uid === process.getuid?.()) return true;
     const name = await this.#options.users.nameOf(peer.uid).catch(() => null);
     return name !== null && ACL_EXEMPT_USERS.includes(name);

@@ -17,7 +17,7 @@ const TRANSITIONS = 'view transitions (requires full read access)';
 
 const BY_NAME: Readonly<Record<keyof ControlApi, RoutePermission>> = {
   daemon: ['nothing'],
-  pageVisitor: ['nothing'],
+  dashboardVisitor: ['nothing'],
   status: ['some-read', 'read the cluster status'],
   state: ['some-read', 'read the cluster status'],
   configuration: ['some-read', 'read the configuration'],
@@ -33,8 +33,8 @@ const BY_NAME: Readonly<Record<keyof ControlApi, RoutePermission>> = {
   audit: ['read', HISTORY],
   metrics: ['read', 'read the metrics'],
   drills: ['read', 'list drills'],
-  pageTokens: ['read', 'list dashboard tokens'],
-  pageAuthorityReport: ['read', 'view the dashboard CA'],
+  dashboardTokens: ['read', 'list dashboard tokens'],
+  dashboardAuthorityReport: ['read', 'view the dashboard CA'],
   history: ['history', HISTORY],
   historyInput: ['history', HISTORY],
   historyVersion: ['history', HISTORY],
@@ -67,10 +67,10 @@ const BY_NAME: Readonly<Record<keyof ControlApi, RoutePermission>> = {
   reload: ['write', 'reload services'],
   databaseSetup: ['write', 'set up databases'],
   witnessStore: ['write', 'test an object store'],
-  addPageToken: ['write', 'create dashboard tokens'],
-  revokePageToken: ['write', 'revoke dashboard tokens'],
-  pageAuthority: ['write', 'read the private key of the dashboard CA'],
-  endPageAuthority: ['write', 'replace the dashboard CA'],
+  addDashboardToken: ['write', 'create dashboard tokens'],
+  revokeDashboardToken: ['write', 'revoke dashboard tokens'],
+  dashboardAuthority: ['write', 'read the private key of the dashboard CA'],
+  endDashboardAuthority: ['write', 'replace the dashboard CA'],
 };
 
 /** Returns what a route such as `GET /v1/status` requires, and its action. An unlisted route requires the most. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
 import { decodeText } from '@holdfast/formats';
-import { codec, HoldfastError, hasPort, hostOfAddress, isMemberName, portOfAddress } from '@holdfast/model';
+import { codec, HoldfastError, hasPort, hostOfAddress, isNodeName, portOfAddress } from '@holdfast/model';
 import type { LogLevel } from '@holdfast/ports';
 import {
   DEFAULT_TIMING,
@@ -135,7 +135,7 @@ const SOCKET_PATH_LIMIT = 107;
 
 /** The settings in the file, once the defaults have been added. Those with several forms have their own readers. */
 const FIELDS = {
-  name: where(nonEmpty, isMemberName, 'must consist of 1 to 63 letters, digits, dots, dashes or underscores'),
+  name: where(nonEmpty, isNodeName, 'must consist of 1 to 63 letters, digits, dots, dashes or underscores'),
   stateDir: absolutePath,
   socket: where(
     absolutePath,

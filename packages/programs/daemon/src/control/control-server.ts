@@ -10,9 +10,9 @@ import type { Logger } from '@holdfast/ports';
 import {
   type ApiResponse,
   CONTROL_PATHS,
+  type DashboardVisitor,
   errorResponse,
   httpStatus,
-  type PageVisitor,
 } from '@holdfast/protocol';
 import { paceRequests, socketOf } from '@holdfast/transport/http';
 import { BodyReader } from './body-reader.ts';
@@ -39,7 +39,7 @@ export interface ControlServerOptions {
   /** Authorizes a body that is expensive to parse. @throws HoldfastError if the client may not send one */
   readonly maySendLarge?: (peer: PeerIdentity | null) => Promise<void>;
   /** Returns the dashboard user who owns a token. @throws HoldfastError SIGN_IN_REFUSED */
-  readonly visitorOf?: (token: string) => PageVisitor;
+  readonly visitorOf?: (token: string) => DashboardVisitor;
   readonly logger: Logger;
   /** The group that may open the socket. @default the process's group */
   readonly socketGroup?: number | null;

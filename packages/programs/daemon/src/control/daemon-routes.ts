@@ -23,8 +23,8 @@ import type { DroppedPeers } from '../development/simulated-partition.ts';
 import { historyRoutes } from '../history/history-routes.ts';
 import { createJoinToken } from '../join/create-join-token.ts';
 import type { DaemonMetrics } from '../lifecycle/daemon-metrics.ts';
-import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
-import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
+import type { NodeAdapters } from '../lifecycle/node-adapters.ts';
+import type { RuntimeLifecycle } from '../lifecycle/runtime-lifecycle.ts';
 import { API_REQUESTS, readRequest } from './api-requests.ts';
 import type { ControlHandler } from './control-server.ts';
 import { drillRoutes } from './drill-routes.ts';
@@ -38,8 +38,8 @@ import { checkXmlCharacters } from './xml-characters.ts';
 /** The daemon components that the control routes use. */
 export interface DaemonParts {
   readonly configuration: LocalConfiguration;
-  readonly adapters: MemberAdapters;
-  readonly membership: MemberLifecycle;
+  readonly adapters: NodeAdapters;
+  readonly lifecycle: RuntimeLifecycle;
   readonly access: AccessControl;
   readonly users: SystemUsers;
   readonly history: History;
@@ -56,26 +56,26 @@ const PLANNED_WORK: readonly string[] = [CONTROL_PATHS.change, CONTROL_PATHS.att
 
 /** Returns the handlers for all routes of the control API. `AccessControl.admit` has authorized the route. */
 export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, ControlHandler>> {
-  const { configuration, adapters, membership, access, history, metrics, report } = parts;
+  const { configuration, adapters, lifecycle, access, history, metrics, report } = parts;
   const sendWithAuthor: SendRequest = async (request, peer) =>
     parts.request(await withAuthor(parts, request, peer));
   const handlers: Record<string, ControlHandler> = {
     [CONTROL_PATHS.daemon]: async (_, { peer }) => ({ ok: true, value: await visibleReport(parts, peer) }),
     [CONTROL_PATHS.init]: async (body) => {
-      await membership.init(new RequestFields(body));
+      await lifecycle.init(new RequestFields(body));
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.join]: async (body, { signal }) => {
-      await membership.join(new RequestFields(body), signal);
+      await lifecycle.join(new RequestFields(body), signal);
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.recover]: async (body, { peer }) => {
-      await membership.recover(new RequestFields(body), () => authorFor(parts, peer, 'cluster recover'));
+      await lifecycle.recover(new RequestFields(body), () => authorFor(parts, peer, 'cluster recover'));
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.token]: async (body, { peer }) => {
       const fields = new RequestFields(body);
-      const inviter = { member: membership.running, adapters, configuration };
+      const inviter = { runtime: lifecycle.running, adapters, configuration };
       return createJoinToken(inviter, fields, await authorFor(parts, peer, fields.text('origin')));
     },
     [CONTROL_PATHS.agents]: async (body) => ({
@@ -91,58 +91,58 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       };
       if (query.secrets) await access.require(peer, 'read', 'check the secrets of the nodes');
       if (query.inspect !== undefined) await access.require(peer, 'read', 'inspect the data of a database');
-      return { ok: true, value: await membership.running.services.machines.ofCluster(query) };
+      return { ok: true, value: await lifecycle.running.services.machines.ofCluster(query) };
     },
     [CONTROL_PATHS.witnessStore]: async (body) => {
       const fields = new RequestFields(body);
       const key = { ...fields.optionalText('keyId'), ...fields.optionalText('secret') };
       return {
         ok: true,
-        value: await membership.running.services.objectStores.ofVoters({
+        value: await lifecycle.running.services.objectStores.ofVoters({
           store: fields.text('store'),
           ...key,
         }),
       };
     },
     [CONTROL_PATHS.state]: (_, { peer }) => clusterState(parts, peer),
-    [CONTROL_PATHS.audit]: async () => ({ ok: true, value: membership.running.audits }),
+    [CONTROL_PATHS.audit]: async () => ({ ok: true, value: lifecycle.running.audits }),
     [CONTROL_PATHS.metrics]: async () => ({
       ok: true,
-      value: chunkedString(await metrics.text(membership.member)),
+      value: chunkedString(await metrics.text(lifecycle.runtime)),
     }),
     [CONTROL_PATHS.alertTest]: async (body) => {
       const { alert } = new RequestFields(body).optionalText('alert');
-      return { ok: true, value: await membership.running.observers.alerts.test(alert) };
+      return { ok: true, value: await lifecycle.running.observers.alerts.test(alert) };
     },
     [CONTROL_PATHS.acknowledge]: async (body, { peer }) => {
       const id = new RequestFields(body).text('id');
       const { user, host } = await authorFor(parts, peer, 'alert acknowledge');
       return {
         ok: true,
-        value: await membership.running.observers.incidents.acknowledge(id, `${user}@${host}`),
+        value: await lifecycle.running.observers.incidents.acknowledge(id, `${user}@${host}`),
       };
     },
     [CONTROL_PATHS.development]: async (body) => handleDevelopment(parts, new RequestFields(body)),
     [CONTROL_PATHS.images]: async (body) => ({
       ok: true,
-      value: await membership.running.services.images.request(readImageRequest(body)),
+      value: await lifecycle.running.services.images.request(readImageRequest(body)),
     }),
     [CONTROL_PATHS.reload]: async (body) => ({
       ok: true,
-      value: await membership.running.services.reloads.request(readReloadRequest(body)),
+      value: await lifecycle.running.services.reloads.request(readReloadRequest(body)),
     }),
     [CONTROL_PATHS.databaseSetup]: async (body) => ({
       ok: true,
-      value: await membership.running.services.databases.request(readSetupRequest(body)),
+      value: await lifecycle.running.services.databases.request(readSetupRequest(body)),
     }),
     ...historyRoutes(history, access),
     ...dashboardAuthRoutes({
-      member: () => membership.running,
-      timeMs: () => membership.running.seen.timeMs(),
+      runtime: () => lifecycle.running,
+      timeMs: () => lifecycle.running.seen.timeMs(),
       send: sendWithAuthor,
     }),
     ...drillRoutes(
-      () => membership.running.observers.drills,
+      () => lifecycle.running.observers.drills,
       (peer, command) => authorFor(parts, peer, command),
     ),
   };
@@ -158,7 +158,7 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     const isLocal = new RequestFields(body).value('local') === 'true';
     return access.request({ kind: 'configuration' }, peer, async (request) =>
       isLocal
-        ? { ok: true, value: new StreamableConfiguration(membership.running.seen.configuration()) }
+        ? { ok: true, value: new StreamableConfiguration(lifecycle.running.seen.configuration()) }
         : parts.request(request),
     );
   };
@@ -166,11 +166,11 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
 }
 
 /** Wraps `send` so that it refuses the costs that a request's body does not accept. */
-function withConsent({ membership }: DaemonParts, send: SendRequest, fields: RequestFields): SendRequest {
+function withConsent({ lifecycle }: DaemonParts, send: SendRequest, fields: RequestFields): SendRequest {
   const { accept = [] } = fields.optionalChoices('accept', COST_KINDS);
   const accepted = fields.flag('force', false) ? COST_KINDS : accept;
   return (request, peer) =>
-    membership.member?.costs.guard(request, accepted, (each) => send(each, peer)) ?? send(request, peer);
+    lifecycle.runtime?.costs.guard(request, accepted, (each) => send(each, peer)) ?? send(request, peer);
 }
 
 /** Wraps a handler so that its errors about a missing leader give the remedy. */
@@ -199,19 +199,19 @@ async function visibleReport(
 
 /** Returns the state that Pacemaker's tools display, as far as the user may read it. */
 async function clusterState(
-  { access, membership, request }: DaemonParts,
+  { access, lifecycle, request }: DaemonParts,
   peer: PeerIdentity | null,
 ): Promise<ApiResponse> {
   const status = await request({ kind: 'status' });
   if (!status.ok) return status;
-  const { seen, audits } = membership.running;
+  const { seen, audits } = lifecycle.running;
   const state = await currentState(seen, status.value as StatusReport);
   return { ok: true, value: await access.visibleState(peer, { ...state, lastChange: lastChangeIn(audits) }) };
 }
 
 /** Handles a configuration change. A dry run is also validated against the agents, unless `force` is set. */
 async function changeConfiguration(
-  { access, membership }: DaemonParts,
+  { access, lifecycle }: DaemonParts,
   send: SendRequest,
   fields: RequestFields,
   peer: PeerIdentity | null,
@@ -220,7 +220,7 @@ async function changeConfiguration(
   return access.request(wanted, peer, async (request) => {
     const answer = await send(request, peer);
     if (request.kind !== 'change' || !request.dryRun || fields.flag('force', false)) return answer;
-    return withAgentCheck(membership.running, request.change, answer);
+    return withAgentCheck(lifecycle.running, request.change, answer);
   });
 }
 
@@ -256,7 +256,7 @@ function handleDevelopment({ dropped }: DaemonParts, fields: RequestFields): Api
 
 /** Reports on agents. Without a running node, agents cannot be run, so only their presence is checked. */
 async function agentsReport(
-  { membership, adapters, configuration }: DaemonParts,
+  { lifecycle, adapters, configuration }: DaemonParts,
   fields: RequestFields,
 ): Promise<AgentsReport> {
   const request = {
@@ -264,7 +264,7 @@ async function agentsReport(
     describe: fields.flag('describe', false),
     check: fields.flag('check', false),
   };
-  if (membership.member) return membership.member.services.agents.ofCluster(request);
+  if (lifecycle.runtime) return lifecycle.runtime.services.agents.ofCluster(request);
   return { node: configuration.name, missing: await adapters.missingAgents(configuration, request.agents) };
 }
 

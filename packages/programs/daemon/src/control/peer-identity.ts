@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
 import { type CFunction, cFunction } from '@holdfast/linux';
-import type { PageVisitor } from '@holdfast/protocol';
+import type { DashboardVisitor } from '@holdfast/protocol';
 
 /** The process and user at the other end of a Unix socket, as reported by the kernel. */
 export interface PeerIdentity {
   readonly pid: number;
   readonly uid: number;
   /** The dashboard user whose token came with the request. Their permissions replace those of `uid`. */
-  readonly visitor?: PageVisitor;
+  readonly visitor?: DashboardVisitor;
 }
 
 const SOL_SOCKET = 1;

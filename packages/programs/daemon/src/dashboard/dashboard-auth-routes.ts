@@ -4,20 +4,20 @@ import {
   type ApiRequest,
   type ApiResponse,
   CONTROL_PATHS,
-  PAGE_ROLES,
-  type PageAuthorityReport,
-  type PageTokenAnswer,
-  type PageTokenReport,
-  type PageVisitor,
+  DASHBOARD_ROLES,
+  type DashboardAuthorityReport,
+  type DashboardTokenAnswer,
+  type DashboardTokenReport,
+  type DashboardVisitor,
 } from '@holdfast/protocol';
 import type { ControlHandler } from '../control/control-server.ts';
 import type { PeerIdentity } from '../control/peer-identity.ts';
 import { RequestFields } from '../control/request-fields.ts';
-import type { Member } from '../lifecycle/member.ts';
+import type { NodeRuntime } from '../lifecycle/node-runtime.ts';
 
 export interface DashboardAuthRouteOptions {
   /** @throws HoldfastError NOT_A_MEMBER, MEMBER_STARTING */
-  readonly member: () => Pick<Member, 'pageTokens' | 'pageAuthority' | 'configuration'>;
+  readonly runtime: () => Pick<NodeRuntime, 'dashboardTokens' | 'dashboardAuthority' | 'configuration'>;
   /** Returns the cluster's time, in epoch milliseconds. */
   readonly timeMs: () => number;
   /** Sends a request to the node on behalf of a client. */
@@ -33,17 +33,19 @@ const MAX_VALIDITY_MS = 366 * 86_400_000;
 export function dashboardAuthRoutes(
   options: DashboardAuthRouteOptions,
 ): Readonly<Record<string, ControlHandler>> {
-  const { member, send, timeMs } = options;
+  const { runtime, send, timeMs } = options;
   return {
-    [CONTROL_PATHS.pageTokens]: async () => {
-      const value = member().pageTokens.map(({ hash: _hash, ...report }): PageTokenReport => report);
+    [CONTROL_PATHS.dashboardTokens]: async () => {
+      const value = runtime().dashboardTokens.map(
+        ({ hash: _hash, ...report }): DashboardTokenReport => report,
+      );
       return { ok: true, value };
     },
-    [CONTROL_PATHS.addPageToken]: async (body, { peer }) => {
+    [CONTROL_PATHS.addDashboardToken]: async (body, { peer }) => {
       const fields = new RequestFields(body);
       const name = fields.text('name');
       const roles = fields.texts('roles');
-      validateUserAndRoles(member().configuration?.configuration, { name, roles });
+      validateUserAndRoles(runtime().configuration?.configuration, { name, roles });
       const madeAtMs = timeMs();
       const expiresAtMs = madeAtMs + fields.count('validMs', 30 * 86_400_000, MAX_VALIDITY_MS);
       const token = PREFIX + randomBytes(TOKEN_BYTES).toString('base64url');
@@ -51,18 +53,18 @@ export function dashboardAuthRoutes(
       const record = { id, name, roles, hash: hashOf(token), expiresAtMs, madeAtMs, madeBy: '' };
       const origin = fields.text('origin');
       const answer = await send({ kind: 'addPageToken', token: record, origin }, peer);
-      const value: PageTokenAnswer = { id, token, expiresAtMs };
+      const value: DashboardTokenAnswer = { id, token, expiresAtMs };
       return answer.ok ? { ok: true, value } : answer;
     },
-    [CONTROL_PATHS.revokePageToken]: async (body, { peer }) => {
+    [CONTROL_PATHS.revokeDashboardToken]: async (body, { peer }) => {
       const fields = new RequestFields(body);
       return send({ kind: 'revokePageToken', id: fields.text('id'), origin: fields.text('origin') }, peer);
     },
-    [CONTROL_PATHS.pageAuthority]: async (body, { peer }) => {
+    [CONTROL_PATHS.dashboardAuthority]: async (body, { peer }) => {
       const problem = 'read the private key of the dashboard CA';
       // Dashboard users never get the CA's private key, whatever their role.
       if (peer?.visitor) throw new HoldfastError('ACCESS_DENIED', { user: peer.visitor.name, problem });
-      const { pageAuthority: known } = member();
+      const { dashboardAuthority: known } = runtime();
       if (known && known.signsUntilMs > timeMs()) return { ok: true, value: known };
       const fields = new RequestFields(body);
       const authority = {
@@ -73,16 +75,16 @@ export function dashboardAuthRoutes(
       };
       return send({ kind: 'pageAuthority', authority, origin: fields.text('origin') }, peer);
     },
-    [CONTROL_PATHS.pageAuthorityReport]: async () => {
-      const { pageAuthority: known } = member();
+    [CONTROL_PATHS.dashboardAuthorityReport]: async () => {
+      const { dashboardAuthority: known } = runtime();
       if (!known) return { ok: true, value: null };
       const { key: _key, ...value } = known;
-      return { ok: true, value: value satisfies PageAuthorityReport };
+      return { ok: true, value: value satisfies DashboardAuthorityReport };
     },
-    [CONTROL_PATHS.endPageAuthority]: async (body, { peer }) => {
+    [CONTROL_PATHS.endDashboardAuthority]: async (body, { peer }) => {
       return send({ kind: 'endPageAuthority', origin: new RequestFields(body).text('origin') }, peer);
     },
-    [CONTROL_PATHS.pageVisitor]: async (_, { peer }) => {
+    [CONTROL_PATHS.dashboardVisitor]: async (_, { peer }) => {
       if (!peer?.visitor) throw new HoldfastError('SIGN_IN_REFUSED');
       return { ok: true, value: peer.visitor };
     },
@@ -95,11 +97,11 @@ export function dashboardAuthRoutes(
  */
 export function authenticateToken(
   token: string,
-  { pageTokens, leader }: Pick<Member, 'pageTokens' | 'leader'>,
+  { dashboardTokens, leader }: Pick<NodeRuntime, 'dashboardTokens' | 'leader'>,
   nowMs: number,
-): PageVisitor {
+): DashboardVisitor {
   const hash = hashOf(token);
-  const known = pageTokens.find((each) => each.hash === hash && each.expiresAtMs > nowMs);
+  const known = dashboardTokens.find((each) => each.hash === hash && each.expiresAtMs > nowMs);
   if (!known) throw new HoldfastError(leader === null ? 'NO_LEADER' : 'SIGN_IN_REFUSED');
   return { name: known.name, roles: known.roles };
 }
@@ -112,7 +114,7 @@ function hashOf(token: string): string {
 /** Validates a token's user and roles. @throws HoldfastError REQUEST_INVALID if unknown or ambiguous */
 export function validateUserAndRoles(
   configuration: Configuration | undefined,
-  { name, roles }: PageVisitor,
+  { name, roles }: DashboardVisitor,
 ): void {
   const refuse = (problem: string): never => {
     throw new HoldfastError('REQUEST_INVALID', { problem });
@@ -126,7 +128,7 @@ export function validateUserAndRoles(
         ({ attributes }) => (kind === 'acl_role' ? attributes.id : (attributes.name ?? attributes.id)) ?? '',
       );
   const own = idsOf('acl_role');
-  const known = [...Object.values(PAGE_ROLES), ...own];
+  const known = [...Object.values(DASHBOARD_ROLES), ...own];
   const ambiguous = roles.find((role) => known.indexOf(role) !== known.lastIndexOf(role));
   if (ambiguous !== undefined)
     refuse(

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { FrameFilter } from '../member/envelope-port.ts';
+import type { FrameFilter } from '../driver/envelope-port.ts';
 
 /**
  * The peers whose frames a development daemon drops. They are stored in a file so that, like a cut cable, the fault

@@ -8,20 +8,20 @@ import {
 } from '@holdfast/protocol';
 import { type LocalConfiguration, timingOf } from '../configuration/local-configuration.ts';
 import type { RequestFields } from '../control/request-fields.ts';
-import type { Member } from '../lifecycle/member.ts';
-import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
+import type { NodeAdapters } from '../lifecycle/node-adapters.ts';
+import type { NodeRuntime } from '../lifecycle/node-runtime.ts';
 import { encodeJoinToken } from './join-token.ts';
 
 /** The node that issues a join token, with the adapters and settings needed to build it. */
 export interface Inviter {
-  readonly member: Pick<Member, 'request'>;
-  readonly adapters: Pick<MemberAdapters, 'generateIdentity'>;
+  readonly runtime: Pick<NodeRuntime, 'request'>;
+  readonly adapters: Pick<NodeAdapters, 'generateIdentity'>;
   readonly configuration: LocalConfiguration;
 }
 
 /** Creates an invitation and returns its join token. @throws HoldfastError REQUEST_INVALID */
 export async function createJoinToken(
-  { member, adapters, configuration }: Inviter,
+  { runtime, adapters, configuration }: Inviter,
   fields: RequestFields,
   by: Author,
 ): Promise<ApiResponse> {
@@ -35,10 +35,10 @@ export async function createJoinToken(
     by,
   };
   const invitation = await adapters.generateIdentity();
-  const answer = await member.request({ kind: 'token', ticketPeerId: invitation.peerId, ...options });
+  const answer = await runtime.request({ kind: 'token', ticketPeerId: invitation.peerId, ...options });
   if (!answer.ok) return answer;
   const grant = answer.value as TokenGrant;
-  // Right after the cluster is created, even its first node is not in the member list yet.
+  // Right after the cluster is created, even its first node is not in the node list yet.
   if (grant.members.length === 0) return errorResponse(new HoldfastError('NO_LEADER'));
   const token = encodeJoinToken({
     ...grant,

@@ -3,8 +3,8 @@ import { type ClusterNode, hasBootedSince } from '@holdfast/node';
 import type { TransportPeer } from '@holdfast/ports';
 import { STANDING_PROTOCOL } from '@holdfast/protocol';
 import { readBootId } from '../lifecycle/boot-id.ts';
-import type { MemberOptions } from '../lifecycle/member-options.ts';
-import { identityWitnesses, linkedPeers } from '../peers/member-reach.ts';
+import type { NodeRuntimeOptions } from '../lifecycle/runtime-options.ts';
+import { identityWitnesses, linkedPeers } from '../peers/node-reach.ts';
 import { encodeJson } from '../peers/peer-json.ts';
 import type { PeerNetwork } from '../peers/peer-network.ts';
 import { HardwareRecord } from './hardware-record.ts';
@@ -22,12 +22,12 @@ export interface IdentityGuardParts {
 
 /** Asks the other nodes whether this daemon may use its identity, and answers the same question for them. */
 export class IdentityGuard {
-  readonly #options: MemberOptions;
+  readonly #options: NodeRuntimeOptions;
   readonly #parts: IdentityGuardParts;
   readonly #facts: { readonly name: string; readonly stateDir: string };
   readonly #watch: ReplacementWatch;
 
-  constructor(options: MemberOptions, parts: IdentityGuardParts) {
+  constructor(options: NodeRuntimeOptions, parts: IdentityGuardParts) {
     const { core, network, onReplaced } = parts;
     this.#options = options;
     this.#parts = parts;

@@ -7,7 +7,7 @@ import {
   type JoinToken,
   type MemberTiming,
 } from '@holdfast/protocol';
-import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
+import type { NodeAdapters } from '../lifecycle/node-adapters.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { joinCluster } from './join-cluster.ts';
 
@@ -17,7 +17,7 @@ export interface JoinAttempt {
   readonly self: { readonly name: string; readonly peerId: string; readonly addresses: readonly string[] };
   /** The timing with which this daemon runs. */
   readonly timing: MemberTiming;
-  readonly adapters: MemberAdapters;
+  readonly adapters: NodeAdapters;
   readonly logger: DaemonLogger;
   readonly signal: AbortSignal;
   /** @default the default of `joinCluster` */

@@ -20,7 +20,7 @@ import type { AuditRecord, DaemonView, StatusReport, TypedEvent } from '@holdfas
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 
 /** The parts of a running node from which metrics are computed. */
-export interface MeasuredMember {
+export interface MeasuredNode {
   readonly seen: DaemonView;
   readonly audits: readonly AuditRecord[];
   readonly timing: { readonly detectionTimeoutMs: number };
@@ -74,20 +74,20 @@ export class DaemonMetrics {
     return measuredStore(store, (tookMs) => this.#writes.observe({}, tookMs / 1000));
   }
 
-  /** Renders all metrics. `member` is undefined if this host is not in a cluster. */
-  async text(member: MeasuredMember | undefined): Promise<string> {
-    const answer = await member?.seen.request({ kind: 'status' });
+  /** Renders all metrics. `runtime` is undefined if this host is not in a cluster. */
+  async text(runtime: MeasuredNode | undefined): Promise<string> {
+    const answer = await runtime?.seen.request({ kind: 'status' });
     const families: MetricFamily[] = [];
-    if (member && answer?.ok) {
-      const view = this.#viewOf(member, member.observers.completeStatus(answer.value as StatusReport));
-      families.push(...haClusterExporterMetrics(view), ...holdfastMetrics(view), ...member.early.families());
+    if (runtime && answer?.ok) {
+      const view = this.#viewOf(runtime, runtime.observers.completeStatus(answer.value as StatusReport));
+      families.push(...haClusterExporterMetrics(view), ...holdfastMetrics(view), ...runtime.early.families());
       families.push(...linkMetrics(view.status.linkQuality ?? []));
     }
     return writeMetrics([...families, ...this.#ownCounts()]);
   }
 
-  #viewOf(member: MeasuredMember, status: StatusReport): ClusterView {
-    const { seen, audits } = member;
+  #viewOf(runtime: MeasuredNode, status: StatusReport): ClusterView {
+    const { seen, audits } = runtime;
     const { configuration } = seen.configuration();
     if (this.#facts?.of !== configuration)
       this.#facts = { of: configuration, facts: new ConfigurationFacts(configuration, this.#facts?.facts) };
@@ -95,9 +95,9 @@ export class DaemonMetrics {
       cluster: seen,
       facts: this.#facts.facts,
       status,
-      links: member.network.links(),
+      links: runtime.network.links(),
       addresses: this.#configuration.links.map(({ advertise }) => advertise),
-      detectionTimeoutMs: member.timing.detectionTimeoutMs,
+      detectionTimeoutMs: runtime.timing.detectionTimeoutMs,
       changedAtMs: audits.findLast(({ action }) => CHANGES.has(action))?.atMs,
     };
   }

@@ -6,7 +6,7 @@ import { type ApiRequest, type DaemonView, errorResponse } from '@holdfast/proto
 import { newestStatus } from '../agent-commands/newest-status.ts';
 import { withQuorumRemedy } from '../control/quorum-remedy.ts';
 import { checkXmlCharacters } from '../control/xml-characters.ts';
-import { SYSTEM_CLOCK } from '../member/monotonic-clock.ts';
+import { SYSTEM_CLOCK } from '../driver/monotonic-clock.ts';
 
 /** The two ways in which the daemon's own features run an agent on this node. */
 export interface AgentActions {

@@ -27,13 +27,13 @@ import { SystemUsers } from '../control/system-users.ts';
 import { WatchStreams } from '../control/watch-streams.ts';
 import { authenticateToken } from '../dashboard/dashboard-auth-routes.ts';
 import { DroppedPeers, NO_FILTER } from '../development/simulated-partition.ts';
-import { memberFacts } from '../history/member-facts.ts';
+import { nodeFacts } from '../history/node-facts.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { DaemonMetrics } from './daemon-metrics.ts';
 import { Listeners } from './listeners.ts';
-import type { MemberAdapters } from './member-adapters.ts';
-import { MemberLifecycle } from './member-lifecycle.ts';
+import type { NodeAdapters } from './node-adapters.ts';
 import { NodeFaults } from './node-faults.ts';
+import { RuntimeLifecycle } from './runtime-lifecycle.ts';
 import { stopPart } from './stop-part.ts';
 import { DAEMON_VERSION } from './version.ts';
 
@@ -43,7 +43,7 @@ const ANNOUNCE_MS = 200;
 /** The dependencies of a daemon and its exit callbacks. */
 export interface DaemonOptions {
   readonly configuration: LocalConfiguration;
-  readonly adapters: MemberAdapters;
+  readonly adapters: NodeAdapters;
   readonly logger: DaemonLogger;
   /** Timeout for contacting the nodes in a join token. @default the default of `joinCluster` */
   readonly joinTimeoutMs?: number;
@@ -78,7 +78,7 @@ export class Daemon {
   readonly #history: History;
   readonly #dropped: DroppedPeers | undefined;
   readonly #startedAtMs = Date.now();
-  readonly #membership: MemberLifecycle;
+  readonly #lifecycle: RuntimeLifecycle;
   #started: Promise<void> = Promise.resolve();
   #stopping = false;
 
@@ -96,34 +96,34 @@ export class Daemon {
     });
     const users = new SystemUsers();
     this.#access = new AccessControl({
-      configuration: () => this.#membership.member?.configuration,
+      configuration: () => this.#lifecycle.runtime?.configuration,
       users,
       thread: new AccessThread(options.adapters.accessWorker),
-      privateNames: (data) => this.#membership.running.privateParameters.in(data),
+      privateNames: (data) => this.#lifecycle.running.privateParameters.in(data),
     });
     this.#history = new History({
       folder: this.#paths.history,
       self: configuration.name,
       source: this.events,
       peers: {
-        voters: () => this.#membership.member?.voters ?? [],
-        members: () => this.#membership.member?.network.otherNames() ?? [],
+        voters: () => this.#lifecycle.runtime?.voters ?? [],
+        members: () => this.#lifecycle.runtime?.network.otherNames() ?? [],
         status: () => this.#request({ kind: 'status' }),
-        request: (request) => this.#membership.running.network.requestIfLinked(request),
+        request: (request) => this.#lifecycle.running.network.requestIfLinked(request),
       },
       facts: (window) =>
-        memberFacts(configuration, this.#membership.member?.configuration?.configuration, window),
+        nodeFacts(configuration, this.#lifecycle.runtime?.configuration?.configuration, window),
       logger: options.logger,
     });
     this.#metrics = new DaemonMetrics({ configuration, version: DAEMON_VERSION });
     this.events.subscribe((event) => this.#metrics.take(event));
-    this.#membership = this.#makeMembership();
+    this.#lifecycle = this.#makeLifecycle();
     this.#control = new ControlServer({
       socketPath: configuration.socket,
       handlers: daemonRoutes({
         configuration,
         adapters: options.adapters,
-        membership: this.#membership,
+        lifecycle: this.#lifecycle,
         access: this.#access,
         users,
         history: this.#history,
@@ -135,7 +135,7 @@ export class Daemon {
       watch: this.#watch,
       maySendLarge: (peer) => this.#access.require(peer, 'write', 'send a request of this size'),
       admit: (route, peer) => this.#access.admit(route, peer),
-      visitorOf: (token) => authenticateToken(token, this.#membership.running, this.#timeMs()),
+      visitorOf: (token) => authenticateToken(token, this.#lifecycle.running, this.#timeMs()),
       logger: options.logger,
       socketGroup: options.socketGroup ?? null,
     });
@@ -143,14 +143,14 @@ export class Daemon {
       configuration,
       paths: this.#paths,
       metrics: this.#metrics,
-      member: () => this.#membership.member,
+      runtime: () => this.#lifecycle.runtime,
       logger: { log: (record) => this.#logAndWatch(record) },
     });
   }
 
-  #makeMembership(): MemberLifecycle {
+  #makeLifecycle(): RuntimeLifecycle {
     const { configuration, adapters, logger, joinTimeoutMs, notifyStatus, onFatal } = this.#options;
-    return new MemberLifecycle({
+    return new RuntimeLifecycle({
       configuration,
       adapters,
       paths: this.#paths,
@@ -162,8 +162,8 @@ export class Daemon {
         events: this.events,
         faults: this.faults,
         onActivity: () => {
-          const { member } = this.#membership;
-          if (member) this.#options.onDetectionTimeout?.(member.timing.detectionTimeoutMs);
+          const { runtime } = this.#lifecycle;
+          if (runtime) this.#options.onDetectionTimeout?.(runtime.timing.detectionTimeoutMs);
           this.#watch.activity();
         },
       },
@@ -190,14 +190,14 @@ export class Daemon {
 
   async #start(): Promise<void> {
     prepareDirectories(this.#paths, this.#options.configuration.socket, this.#options.socketGroup ?? null);
-    const stored = await this.#membership.openStore();
+    const stored = await this.#lifecycle.openStore();
     writePidFile(this.#paths, process.pid);
-    const first = await this.#membership.loadMembership(stored);
+    const first = await this.#lifecycle.loadMembership(stored);
     await this.#control.start().catch((error) => {
       throw unusable('socket', this.#options.configuration.socket, error);
     });
     this.#listeners.start();
-    if (first && !(await this.#membership.startStored(first, stored))) return;
+    if (first && !(await this.#lifecycle.startStored(first, stored))) return;
     this.#log(
       'info',
       'daemon-started',
@@ -211,42 +211,42 @@ export class Daemon {
     this.#stopping = true;
     const { stopTimeoutMs } = this.#options.configuration;
     this.#log('info', 'daemon-stopping', `shutting down (timeout ${stopTimeoutMs} ms)`);
-    const { member } = this.#membership;
-    if (member) member.shutdown(stopTimeoutMs);
-    else this.#closeUnlessMember().catch(this.#options.onFatal);
+    const { runtime } = this.#lifecycle;
+    if (runtime) runtime.shutdown(stopTimeoutMs);
+    else this.#closeUnlessRunning().catch(this.#options.onFatal);
   }
 
   /** Halts the node at once, and gives the other nodes time to learn why the process is about to exit. */
   async announceExit(reason: string): Promise<void> {
-    this.#membership.member?.halt();
+    this.#lifecycle.runtime?.halt();
     if (this.faults.announceExit(reason)) await setTimeout(ANNOUNCE_MS);
   }
 
   /** Closes the daemon unless it has a node. A starting node still needs the store, and gets its own shutdown. */
-  async #closeUnlessMember(): Promise<void> {
-    await Promise.allSettled([this.#started, this.#membership.memberStarted]);
-    if (!this.#membership.member) await this.#close(0);
+  async #closeUnlessRunning(): Promise<void> {
+    await Promise.allSettled([this.#started, this.#lifecycle.runtimeStarted]);
+    if (!this.#lifecycle.runtime) await this.#close(0);
   }
 
   async #close(exitCode: number): Promise<void> {
-    await this.#membership.member?.stop();
+    await this.#lifecycle.runtime?.stop();
     await this.#control.stop();
     await this.#listeners.stop();
     await this.#access.stop();
     // A hung disk must not keep the process from exiting.
     await stopPart(this.#options.logger, 'history', () => this.#history.stop());
-    await stopPart(this.#options.logger, 'store', () => this.#membership.closeStore());
+    await stopPart(this.#options.logger, 'store', () => this.#lifecycle.closeStore());
     removePidFile(this.#paths, process.pid);
     this.#log('info', 'daemon-stopped', `exit code ${exitCode}`);
     this.#options.onStopped(exitCode);
   }
 
   async #request(request: ApiRequest): Promise<ApiResponse> {
-    const member = this.#membership.running;
-    const answer = await member.request(request);
-    if (request.kind === 'cleanup' && answer.ok) member.observers.onCleanup(request.resource);
+    const runtime = this.#lifecycle.running;
+    const answer = await runtime.request(request);
+    if (request.kind === 'cleanup' && answer.ok) runtime.observers.onCleanup(request.resource);
     if (request.kind !== 'status' || !answer.ok) return answer;
-    const status = member.observers.completeStatus(answer.value as StatusReport);
+    const status = runtime.observers.completeStatus(answer.value as StatusReport);
     const warnings = [...warningsOf(status)];
     const { problem } = this.#options.logger;
     if (problem !== undefined)
@@ -264,28 +264,28 @@ export class Daemon {
 
   #report(): DaemonReport {
     const { configuration } = this.#options;
-    const { member, isStarting, clusterName = null, peerId = '' } = this.#membership;
+    const { runtime, isStarting, clusterName = null, peerId = '' } = this.#lifecycle;
     return {
       name: configuration.name,
       version: DAEMON_VERSION,
       pid: process.pid,
       peerId,
-      state: this.#stopping ? 'stopping' : member ? 'member' : isStarting ? 'starting' : 'waiting',
+      state: this.#stopping ? 'stopping' : runtime ? 'member' : isStarting ? 'starting' : 'waiting',
       clusterName,
-      clusterUuid: member?.cluster.uuid ?? null,
+      clusterUuid: runtime?.cluster.uuid ?? null,
       startedAtMs: this.#startedAtMs,
       addresses: configuration.links.map((link) => link.advertise),
       commands: this.#paths.commands,
       development: this.#dropped !== undefined,
       clusterTimeMs: this.#timeMs(),
       timing: timingOf(configuration),
-      ...(member ? { reach: member.network.reach() } : {}),
+      ...(runtime ? { reach: runtime.network.reach() } : {}),
     };
   }
 
   /** Returns the cluster's time, or this host's outside a cluster. */
   #timeMs(): number {
-    return Math.round(this.#membership.member?.seen.timeMs() ?? Date.now());
+    return Math.round(this.#lifecycle.runtime?.seen.timeMs() ?? Date.now());
   }
 
   #log(level: LogRecord['level'], event: string, message: string): void {

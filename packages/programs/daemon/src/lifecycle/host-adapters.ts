@@ -8,9 +8,9 @@ import { openStore } from '@holdfast/store';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { linkCommandsTo } from '../configuration/run-directory.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import type { EnvelopeCodec } from '../member/envelope-port.ts';
+import type { EnvelopeCodec } from '../driver/envelope-port.ts';
 import { decodeGossip, encodeGossip } from './gossip-codec.ts';
-import type { MemberAdapters } from './member-adapters.ts';
+import type { NodeAdapters } from './node-adapters.ts';
 
 /** The helper programs and worker scripts that the daemon starts. */
 export interface ProgramFiles {
@@ -25,7 +25,7 @@ export interface ProgramFiles {
 }
 
 type HostAdapters = Pick<
-  MemberAdapters,
+  NodeAdapters,
   | 'openStore'
   | 'createRunners'
   | 'missingAgents'

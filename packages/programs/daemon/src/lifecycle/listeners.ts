@@ -5,14 +5,14 @@ import type { LocalConfiguration } from '../configuration/local-configuration.ts
 import type { StatePaths } from '../configuration/state-directory.ts';
 import { createDashboardListener } from '../dashboard/dashboard-listener.ts';
 import type { DaemonMetrics } from './daemon-metrics.ts';
-import type { Member } from './member.ts';
+import type { NodeRuntime } from './node-runtime.ts';
 
 export interface ListenersOptions {
   readonly configuration: LocalConfiguration;
   readonly paths: StatePaths;
   readonly metrics: DaemonMetrics;
   /** Returns the running node, or undefined while the daemon is not in a cluster. */
-  readonly member: () => Member | undefined;
+  readonly runtime: () => NodeRuntime | undefined;
   readonly logger: Logger;
 }
 
@@ -20,11 +20,11 @@ export interface ListenersOptions {
 export class Listeners {
   readonly #all: readonly { start(): void; stop(): Promise<void> | void }[];
 
-  constructor({ configuration, paths, metrics, member, logger }: ListenersOptions) {
+  constructor({ configuration, paths, metrics, runtime, logger }: ListenersOptions) {
     const dashboard = createDashboardListener(configuration, paths.certificate, logger);
     const { name } = configuration;
-    const text = () => metrics.text(member());
-    const view = async () => viewOfServices(member()?.seen);
+    const text = () => metrics.text(runtime());
+    const view = async () => viewOfServices(runtime()?.seen);
     this.#all = [
       ...(configuration.metrics
         ? [new MetricsListener({ ...configuration.metrics, name, text, logger })]

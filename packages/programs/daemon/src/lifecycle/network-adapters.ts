@@ -12,7 +12,7 @@ import {
   loadIdentity,
   requestOutOfBand,
 } from '@holdfast/transport';
-import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
+import type { DaemonIdentity, NodeAdapters } from './node-adapters.ts';
 
 class Libp2pIdentity implements DaemonIdentity {
   readonly identity: Identity;
@@ -32,7 +32,7 @@ class Libp2pIdentity implements DaemonIdentity {
 const IDENTITY_QUERY_TIMEOUT_MS = 1000;
 
 type NetworkAdapters = Pick<
-  MemberAdapters,
+  NodeAdapters,
   | 'loadIdentity'
   | 'createIdentity'
   | 'generateIdentity'

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import type { FirstRecord } from '@holdfast/node';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { readBootId } from './boot-id.ts';
-import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
+import type { DaemonIdentity, NodeAdapters } from './node-adapters.ts';
 
 /** Builds the options with which the node core starts a new incarnation. */
 export function nodeOptions({
@@ -14,7 +14,7 @@ export function nodeOptions({
   configuration: LocalConfiguration;
   first: FirstRecord;
   identity: DaemonIdentity;
-}): Parameters<MemberAdapters['createCore']>[0] {
+}): Parameters<NodeAdapters['createCore']>[0] {
   return {
     name: first.name,
     clusterUuid: first.clusterUuid,

@@ -14,8 +14,8 @@ import type { PeerNetwork } from '../peers/peer-network.ts';
 import { checkSecrets } from '../secrets/check-secrets.ts';
 import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
 import type { AgentActions } from './daemon-view.ts';
-import type { Runners } from './member-adapters.ts';
-import type { MemberOptions } from './member-options.ts';
+import type { Runners } from './node-adapters.ts';
+import type { NodeRuntimeOptions } from './runtime-options.ts';
 
 /** The parts of the running node that its services use. */
 export interface ServedNode {
@@ -33,7 +33,10 @@ export interface ServedNode {
 export type NodeServices = ReturnType<typeof offerServices>;
 
 /** Creates the features that run requests on any node. Each registers its own protocol. */
-export function offerServices({ adapters, configuration, first, history }: MemberOptions, node: ServedNode) {
+export function offerServices(
+  { adapters, configuration, first, history }: NodeRuntimeOptions,
+  node: ServedNode,
+) {
   const { core, seen, network, runners, early, addresses, unguarded } = node;
   const { services } = network;
   const others = () => network.otherNames();

@@ -24,9 +24,9 @@ import { SbdWatcher } from '../readiness/sbd-watcher.ts';
 import { UnitWatcher } from '../readiness/unit-watcher.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
 import { readBootId } from './boot-id.ts';
-import type { Runners } from './member-adapters.ts';
-import type { MemberOptions } from './member-options.ts';
+import type { Runners } from './node-adapters.ts';
 import type { Observer } from './observer.ts';
+import type { NodeRuntimeOptions } from './runtime-options.ts';
 
 const UNITS = 'the check of systemd units';
 const RECORDS = 'the records of deleted resources';
@@ -56,11 +56,11 @@ export class Observers {
   readonly unguarded: () => readonly UnitRisk[];
   /** Each observer, with the name under which its exceptions are reported. */
   readonly #all: readonly (readonly [string, Observer])[];
-  readonly #options: MemberOptions;
+  readonly #options: NodeRuntimeOptions;
   readonly #node: ObservedNode;
   #unsubscribe: (() => void) | undefined;
 
-  constructor(options: MemberOptions, node: ObservedNode) {
+  constructor(options: NodeRuntimeOptions, node: ObservedNode) {
     const { adapters, configuration, logger, first, paths, metrics } = options;
     const { seen, core, network, publish } = node;
     const runner = node.runners.processes;
@@ -223,7 +223,7 @@ export class Observers {
 }
 
 function guardKeeper(
-  { configuration, paths, faults }: MemberOptions,
+  { configuration, paths, faults }: NodeRuntimeOptions,
   { seen, core, runners: { processes: runner } }: ObservedNode,
   units: UnitWatcher,
 ): GuardKeeper | undefined {
@@ -248,7 +248,7 @@ function guardKeeper(
   });
 }
 
-function certificateWatcher({ configuration, first, faults }: MemberOptions): Observer {
+function certificateWatcher({ configuration, first, faults }: NodeRuntimeOptions): Observer {
   const path = configuration.dashboard?.certificate?.certificate;
   // A certificate that the cluster has issued is renewed before it is served.
   if (path === undefined) return {};

@@ -3,14 +3,14 @@ import { HoldfastError } from '@holdfast/model';
 import type { FirstRecord } from '@holdfast/node';
 import { unusable } from '../configuration/setting-errors.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
+import type { DaemonIdentity, NodeAdapters } from './node-adapters.ts';
 
 /**
  * Loads the key with which this node joined the cluster.
  * @throws HoldfastError STORE_CORRUPT if it is missing, corrupt or a different key; SETTING_UNUSABLE on I/O errors
  */
 export async function loadOwnIdentity(
-  adapters: Pick<MemberAdapters, 'loadIdentity'>,
+  adapters: Pick<NodeAdapters, 'loadIdentity'>,
   paths: StatePaths,
   first: Pick<FirstRecord, 'peerId'>,
 ): Promise<DaemonIdentity> {

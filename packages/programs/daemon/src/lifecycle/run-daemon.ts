@@ -6,7 +6,7 @@ import { keepGroupForSocket } from '../configuration/operators-group.ts';
 import { createDaemonLogger, type DaemonLogger } from '../logging/pino-logger.ts';
 import { Daemon } from './daemon.ts';
 import { asDiskError } from './disk-error.ts';
-import type { MemberAdapters } from './member-adapters.ts';
+import type { NodeAdapters } from './node-adapters.ts';
 import { ServiceManager } from './service-manager.ts';
 import { shareNameLookups } from './shared-name-lookups.ts';
 
@@ -19,7 +19,7 @@ const REAL_TIME_BELOW_MS = 1000;
  * the watchdog logs a fatal record and exits, because a node in an unknown state must not keep running. Other uncaught
  * exceptions are only reported: safety never depends on an adapter making progress, and an exit gets the node fenced.
  */
-export async function runDaemon(configurationPath: string, adapters: MemberAdapters): Promise<void> {
+export async function runDaemon(configurationPath: string, adapters: NodeAdapters): Promise<void> {
   let logger: DaemonLogger | undefined;
   const manager = new ServiceManager();
   shareNameLookups();

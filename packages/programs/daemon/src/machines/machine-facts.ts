@@ -5,7 +5,7 @@ import type { ProcessRunner } from '@holdfast/ports';
 import type { LinkQuality, MachineFacts, UnitRisk } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
-import { peersBehindSmallMtu, peersWithoutDatagrams } from '../peers/member-reach.ts';
+import { peersBehindSmallMtu, peersWithoutDatagrams } from '../peers/node-reach.ts';
 import type { PeerNetwork } from '../peers/peer-network.ts';
 import { hostAddresses } from './arp.ts';
 import { hostUnitRisks } from './host-unit-risks.ts';

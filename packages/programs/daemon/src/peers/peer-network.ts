@@ -1,6 +1,6 @@
 import type { LinkState, Transport, TransportPeer } from '@holdfast/ports';
 import { type MemberReach, RELAY_PROTOCOL } from '@holdfast/protocol';
-import { linkedPeers, memberReach, pingPeer } from './member-reach.ts';
+import { linkedPeers, nodeReach, pingPeer } from './node-reach.ts';
 import { PeerServices } from './peer-services.ts';
 import { RequestRelay } from './request-relay.ts';
 
@@ -58,7 +58,7 @@ export class PeerNetwork {
 
   /** Returns the addresses of all nodes, and which links to them are up. */
   reach(): readonly MemberReach[] {
-    return memberReach(this.#options.self, this.otherNodes(), this.links());
+    return nodeReach(this.#options.self, this.otherNodes(), this.links());
   }
 
   /** Returns whether another node's daemon responds. */

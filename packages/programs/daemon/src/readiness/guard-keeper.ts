@@ -18,7 +18,7 @@ const VERIFY_MS = 15_000;
 
 export interface GuardKeeperOptions {
   readonly seen: Pick<DaemonView, 'self' | 'configuration'>;
-  readonly node: () => Pick<NodeInspection, 'authority' | 'featureLevel' | 'holders'>;
+  readonly node: () => Pick<NodeInspection, 'authority' | 'featureLevel' | 'owners'>;
   readonly isInMaintenance: (instance: string, node: string) => boolean;
   readonly units: Pick<UnitWatcher, 'unitsOf' | 'wantedBy' | 'read' | 'runningAmong'>;
   readonly permits: Pick<UnitPermits, 'isKnown' | 'set'>;
@@ -122,7 +122,7 @@ export class GuardKeeper implements Observer {
     const { seen, node, isInMaintenance, permits } = this.#options;
     const opened = new Map([...this.#opened.keys()].map((unit) => [unit, false]));
     for (const { id, agent } of this.#subjects) {
-      const nodes = [seen.self, ...(node().holders.get(id) ?? []).map((each) => each.node)];
+      const nodes = [seen.self, ...(node().owners.get(id) ?? []).map((each) => each.node)];
       const isOpen = nodes.every((each) => isInMaintenance(id, each));
       for (const unit of this.#namesOf(agent)) opened.set(unit, isOpen || opened.get(unit) === true);
     }

@@ -1,6 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import type { HoldfastError } from '@holdfast/model';
-import type { PageToken } from '@holdfast/protocol';
+import type { DashboardToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { restrictDashboardUser } from '../../../../compat/access/src/dashboard-permissions.ts';
 import { authenticateToken, validateUserAndRoles } from '../../src/dashboard/dashboard-auth-routes.ts';
@@ -49,7 +49,7 @@ role viewer write xpath:"/cib"
 
   test('is refused after the token expires, and gets NO_LEADER while the token list may be stale', () => {
     const hash = 'LPJNul-wow4m6DsqxbninhsWHlwfp0JecwQzYpOLmCQ';
-    const token: PageToken = {
+    const token: DashboardToken = {
       id: 'a',
       name: 'bob',
       roles: [],
@@ -60,7 +60,7 @@ role viewer write xpath:"/cib"
     };
     const codeAt = (nowMs: number, given = 'hello', leader: string | null = 'n1'): string => {
       try {
-        return authenticateToken(given, { pageTokens: [token], leader }, nowMs).name;
+        return authenticateToken(given, { dashboardTokens: [token], leader }, nowMs).name;
       } catch (error) {
         return (error as HoldfastError).code;
       }

@@ -57,10 +57,12 @@ async function routesOpenTo(user: string, { access } = accessControl()): Promise
   return open.sort();
 }
 
-const OPEN = ['daemon', 'pageVisitor'];
+const OPEN = ['daemon', 'dashboardVisitor'];
 const PARTIAL_READS = ['status', 'state', 'configuration', 'explain', 'agents'];
 const FULL_READS =
-  'watch machines preview transition audit metrics drills pageTokens pageAuthorityReport'.split(' ');
+  'watch machines preview transition audit metrics drills dashboardTokens dashboardAuthorityReport'.split(
+    ' ',
+  );
 const HISTORY = ['history', 'historyInput', 'historyVersion', 'support'];
 
 test.each([

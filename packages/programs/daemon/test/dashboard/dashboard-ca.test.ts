@@ -9,12 +9,12 @@ const authority = { certificate: 'c', key: 'secret', names: ['10.0.0.1'], signsU
 function ask(
   peer: Partial<PeerIdentity>,
   known?: typeof authority,
-  path: string = CONTROL_PATHS.pageAuthority,
+  path: string = CONTROL_PATHS.dashboardAuthority,
 ) {
   const asked: unknown[] = [];
   const routes = dashboardAuthRoutes({
     timeMs: Date.now,
-    member: () => ({ pageTokens: [], pageAuthority: known, configuration: undefined }),
+    runtime: () => ({ dashboardTokens: [], dashboardAuthority: known, configuration: undefined }),
     send: async (request) => {
       asked.push(request);
       return { ok: true, value: null };
@@ -40,10 +40,10 @@ it('a node that has the dashboard CA does not request it from the leader unless 
 
 it('the dashboard CA is shown without its key, and a user with full access can replace it', async () => {
   const { key: _key, ...shown } = authority;
-  const { pageAuthorityReport, endPageAuthority } = CONTROL_PATHS;
-  expect(await ask({}, authority, pageAuthorityReport).answer).toEqual({ ok: true, value: shown });
-  expect(await ask({}, undefined, pageAuthorityReport).answer).toEqual({ ok: true, value: null });
-  const replacing = ask({}, authority, endPageAuthority);
+  const { dashboardAuthorityReport, endDashboardAuthority } = CONTROL_PATHS;
+  expect(await ask({}, authority, dashboardAuthorityReport).answer).toEqual({ ok: true, value: shown });
+  expect(await ask({}, undefined, dashboardAuthorityReport).answer).toEqual({ ok: true, value: null });
+  const replacing = ask({}, authority, endDashboardAuthority);
   await replacing.answer;
   expect(replacing.asked).toEqual([{ kind: 'endPageAuthority', origin: 'dashboard' }]);
 });

@@ -25,14 +25,14 @@ import { packText, writeInput } from '../../../../monitoring/history/src/pack-in
 import { readEvents } from '../../../../monitoring/history/src/read-events.ts';
 
 /** The nodes and their histories. A node that is not in this map does not respond. */
-const members = new Map<string, Member>();
+const members = new Map<string, NodeRuntime>();
 /** The nodes that the status shows as fenced. */
 const off = new Set<string>();
 /** The names of the nodes that were queried. */
 let asked: string[] = [];
 let directory: string;
 
-interface Member {
+interface NodeRuntime {
   readonly history: History;
   emit<Name extends EventName>(event: Name, fields: EventFields[Name], message?: string): void;
 }
@@ -40,7 +40,7 @@ interface Member {
 const logger = { log: () => undefined };
 const nothing = { name: '', version: '', machine: {}, log: '', logProblem: null };
 
-function start(self: string, place = self): Member {
+function start(self: string, place = self): NodeRuntime {
   const source = new EventSource({ onError: (error) => expect.fail(String(error)), wallMs: Date.now });
   const history = new History({
     folder: join(directory, place),
@@ -66,7 +66,7 @@ function start(self: string, place = self): Member {
       },
     },
   });
-  const member: Member = {
+  const member: NodeRuntime = {
     history,
     emit: (event, fields, message = event) => source.onRecord({ level: 'info', event, message, fields }),
   };
@@ -79,7 +79,7 @@ function parse<T>(text: JsonText): T {
   return JSON.parse([...text.pieces()].join('')) as T;
 }
 
-async function read(member: Member, words?: readonly string[]): Promise<HistoryReport> {
+async function read(member: NodeRuntime, words?: readonly string[]): Promise<HistoryReport> {
   const query = { sinceMs: 0, untilMs: Date.now() + 1000, ...(words ? { words } : {}) };
   return parse(await member.history.read(query));
 }
@@ -212,7 +212,7 @@ test('a node whose history directory is unusable keeps working, and malformed re
 
 /** Commits a resource whose password is `value`, and returns the new configuration. */
 function commit(
-  member: Member,
+  member: NodeRuntime,
   before: RevisionedConfiguration,
   value: string,
   id = 'db',
@@ -234,7 +234,7 @@ function commit(
   return after;
 }
 
-async function version(member: Member, wanted: number): Promise<{ base: number; changes: number }> {
+async function version(member: NodeRuntime, wanted: number): Promise<{ base: number; changes: number }> {
   const { base, changes } = parse<VersionReport>(await member.history.version(wanted));
   return { base: revisionedConfigurationFromJson(base).counter, changes: changes.length };
 }

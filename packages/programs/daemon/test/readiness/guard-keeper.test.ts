@@ -19,7 +19,7 @@ function host(statements: string, onError = (error: unknown): void => expect.unr
     configuration: readConfiguration(statements),
     authority: true,
     featureLevel: 11,
-    holders: new Map([['web', [{ node: 'm2', incarnation: 1 }]]]),
+    owners: new Map([['web', [{ node: 'm2', incarnation: 1 }]]]),
     inMaintenance: [] as string[],
     running: [] as string[],
   };

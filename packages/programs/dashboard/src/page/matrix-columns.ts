@@ -1,4 +1,4 @@
-import type { ClusterView, MemberView } from '../view/cluster-view.ts';
+import type { ClusterView, NodeView } from '../view/cluster-view.ts';
 
 /** With more nodes than this, the matrix shows only some of them. */
 const MAX_COLUMNS = 16;
@@ -10,7 +10,7 @@ const MAX_COLUMNS = 16;
 export function matrixColumns(
   { members, resources }: Pick<ClusterView, 'members' | 'resources'>,
   search: string,
-): readonly MemberView[] {
+): readonly NodeView[] {
   if (members.length <= MAX_COLUMNS) return members;
   const failing = new Set(
     resources.flatMap(({ copies, failedOn = [] }) => [
@@ -25,7 +25,7 @@ export function matrixColumns(
     }),
   );
   const words = search.toLowerCase().split(/\s+/);
-  const rankOf = ({ name, level, marks, standby, maintenance }: MemberView): number => {
+  const rankOf = ({ name, level, marks, standby, maintenance }: NodeView): number => {
     if (level === 'critical') return 0;
     if (level !== 'well' || failing.has(name)) return 1;
     if (words.includes(name.toLowerCase())) return 2;

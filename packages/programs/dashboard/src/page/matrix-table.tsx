@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import type { ClusterView, MemberView } from '../view/cluster-view.ts';
+import type { ClusterView, NodeView } from '../view/cluster-view.ts';
 import type { Subject } from './available-actions.ts';
 import { type CellMark, type MatrixRow, type MatrixSection, markOn, stateOf } from './matrix-rows.ts';
 
@@ -19,7 +19,7 @@ const MAX_WIDE_COLUMNS = 6;
 
 export interface MatrixTableProps {
   readonly sections: readonly MatrixSection[];
-  readonly members: readonly MemberView[];
+  readonly members: readonly NodeView[];
   readonly onChoose: (subject: Subject) => void;
   readonly onToggle: (ids: readonly string[], isOpen: boolean) => void;
 }
@@ -79,7 +79,7 @@ function moveFocus(event: KeyboardEvent): void {
 function NodeHeader({
   member,
   onChoose,
-}: Pick<MatrixTableProps, 'onChoose'> & { readonly member: MemberView }) {
+}: Pick<MatrixTableProps, 'onChoose'> & { readonly member: NodeView }) {
   const { name, level, state, marks, runs, unknown, standby, maintenance } = member;
   const labels = [state, ...marks].join(', ');
   const symbol = level !== 'well' ? (unknown ? '?' : '!') : standby ? 'S' : maintenance ? 'M' : '';

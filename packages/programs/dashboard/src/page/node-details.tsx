@@ -1,5 +1,5 @@
 import { formatAge } from '@holdfast/model';
-import type { MemberView } from '../view/cluster-view.ts';
+import type { NodeView } from '../view/cluster-view.ts';
 import type { NodeDetails } from '../view/node-details.ts';
 import { LinkList } from './links.tsx';
 import type { ResourceSectionsProps } from './resource-details.tsx';
@@ -12,7 +12,7 @@ const REFRESH_MS = 60_000;
 const INSTANCE_STATES = { P: 'promoted', U: 'unpromoted', S: 'started', '!': 'failed', '~': 'changing' };
 
 interface NodeProps extends Omit<ResourceSectionsProps, 'name'> {
-  readonly member: MemberView;
+  readonly member: NodeView;
 }
 
 /** Shows a node's addresses, version, uptime, resources, links and fencing. */

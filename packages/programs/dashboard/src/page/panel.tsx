@@ -1,4 +1,4 @@
-import type { ClusterView, MemberView } from '../view/cluster-view.ts';
+import type { ClusterView, NodeView } from '../view/cluster-view.ts';
 import { Actions, type ActionsProps } from './actions.tsx';
 import { partsOf, type Subject } from './available-actions.ts';
 import { Databases, useDatabases } from './database-details.tsx';
@@ -34,7 +34,7 @@ interface StateProps {
   readonly view: ClusterView;
 }
 
-function NodeState({ member }: { readonly member: MemberView | undefined }) {
+function NodeState({ member }: { readonly member: NodeView | undefined }) {
   if (!member) return <p>The cluster has no node with this name.</p>;
   const { state, marks, loss, runs, unknown } = member;
   return (

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { PageAuthority } from '@holdfast/client';
+import type { DashboardAuthority } from '@holdfast/client';
 import { addressBytes, hasKeyIdentifier } from '@holdfast/model';
 
 /** The network prefix in bytes that a CA of version 0.9.0 covers, by address length: `/24` and `/64`. */
@@ -16,7 +16,7 @@ export function confinableHosts(hosts: readonly string[]): string[] {
 }
 
 /** Returns true if the name constraints of the CA permit a certificate for `host`. */
-export function mayServe({ certificate, names }: PageAuthority, host: string): boolean {
+export function mayServe({ certificate, names }: DashboardAuthority, host: string): boolean {
   const covers = hasKeyIdentifier(new X509Certificate(certificate).raw) ? isSameHost : isInWideScope;
   return names.some((name) => isIP(name) === isIP(host) && covers(name.toLowerCase(), host.toLowerCase()));
 }

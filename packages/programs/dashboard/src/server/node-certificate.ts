@@ -2,7 +2,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
-import type { ControlClient, PageAuthority } from '@holdfast/client';
+import type { ControlClient, DashboardAuthority } from '@holdfast/client';
 import { replaceFile } from '@holdfast/store/files';
 import { makeCertificate, type ServerCertificate } from '@holdfast/transport/certificate';
 import { confinableHosts, mayServe } from './certificate-scope.ts';
@@ -33,7 +33,7 @@ export interface NodeCertificateOptions {
  * the CA changes.
  */
 export async function nodeCertificate(
-  client: Pick<ControlClient, 'pageAuthority'>,
+  client: Pick<ControlClient, 'dashboardAuthority'>,
   path: string,
   { name, others, present }: NodeCertificateOptions,
 ): Promise<ServerCertificate> {
@@ -44,7 +44,9 @@ export async function nodeCertificate(
   // Keep a certificate issued by a Holdfast version that had no CA, because browsers may already trust it.
   if (saved && known === undefined) return saved;
   const proposed = newAuthority(confinableHosts([name, ...(await others())]));
-  const authority = await client.pageAuthority(proposed, { timeoutMs: AUTHORITY_MS }).catch((error) => error);
+  const authority = await client
+    .dashboardAuthority(proposed, { timeoutMs: AUTHORITY_MS })
+    .catch((error) => error);
   const hasAuthority = 'key' in authority;
   const isReplaced = hasAuthority && authority.certificate !== known;
   if (saved && !isReplaced) return saved;
@@ -57,7 +59,7 @@ export async function nodeCertificate(
   return made;
 }
 
-function newCertificate(name: string, authority?: PageAuthority): ServerCertificate {
+function newCertificate(name: string, authority?: DashboardAuthority): ServerCertificate {
   const options = { names: [name], ...validFor(VALID_DAYS) };
   if (!authority || !mayServe(authority, name)) return makeCertificate(options);
   const { certificate, key: issuerKey } = authority;
@@ -66,7 +68,7 @@ function newCertificate(name: string, authority?: PageAuthority): ServerCertific
 }
 
 /** Creates a CA for the cluster's dashboards. @param names the known dashboard hosts */
-function newAuthority(names: readonly string[]): PageAuthority {
+function newAuthority(names: readonly string[]): DashboardAuthority {
   const authority = `Holdfast ${randomBytes(3).toString('hex')}`;
   const valid = validFor(AUTHORITY_DAYS);
   const { cert: certificate, key } = makeCertificate({ names, authority, ...valid });

@@ -26,7 +26,7 @@ export class TokenAuthenticator implements Authenticator {
     // Reject anything that is not a well-formed token, because the value is sent on in an HTTP header.
     if (!/^[\w-]{20,100}$/.test(token)) return undefined;
     try {
-      const { name, roles } = await this.#clientFor(token).pageVisitor();
+      const { name, roles } = await this.#clientFor(token).dashboardVisitor();
       const dashboardUser = { user: roles.length > 0 ? `${name} (${roles.join(', ')})` : name, token };
       this.#cache.set(token, { dashboardUser, untilMs: performance.now() + CACHE_TTL_MS });
       const [oldest] = this.#cache.keys();

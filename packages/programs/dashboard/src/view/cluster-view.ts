@@ -17,7 +17,7 @@ export interface ClusterView {
   readonly problems: readonly ProblemView[];
   /** The open incidents, most severe first. */
   readonly incidents: readonly IncidentView[];
-  readonly members: readonly MemberView[];
+  readonly members: readonly NodeView[];
   readonly resources: readonly ResourceView[];
   readonly fencing: FencingView;
   readonly links: readonly LinkRow[];
@@ -59,7 +59,7 @@ export interface IncidentView extends ProblemView {
   readonly acknowledged?: { readonly by: string; readonly atMs: number };
 }
 
-export interface MemberView {
+export interface NodeView {
   readonly name: string;
   readonly level: ProblemLevel | 'well';
   /** The node's state for display, such as `online`. */

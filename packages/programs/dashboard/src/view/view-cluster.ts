@@ -12,7 +12,7 @@ import {
 } from '@holdfast/health';
 import { isFenceAgent, resourceIdOf } from '@holdfast/model';
 import { replicasOf, reportedId } from '@holdfast/protocol';
-import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
+import type { ClusterView, InstanceMark, NodeView, ResourceView } from './cluster-view.ts';
 import { viewFencing } from './view-fencing.ts';
 import { awaitsConfirmation, viewFailures, viewIncidents, viewProblems } from './view-problems.ts';
 
@@ -57,7 +57,7 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
     sentence: headlineOf(status),
     problems: problemViews,
     incidents,
-    members: nodes.map((node) => viewMember(node, status)),
+    members: nodes.map((node) => viewNode(node, status)),
     resources: resources.map((each) => ({
       ...viewResource(each, status, about.get(each.report.id) ?? [], unheard),
       ...failures.get(each.report.id),
@@ -71,7 +71,7 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
   };
 }
 
-function viewMember({ report: node, level, isKnown }: NodeHealth, status: StatusReport): MemberView {
+function viewNode({ report: node, level, isKnown }: NodeHealth, status: StatusReport): NodeView {
   const { leader, resources, forecast, quorate } = status;
   const { name, voter, witness, standby, standbyOnFail = false, maintenance, links } = node;
   const down = node.state === 'online' ? links.filter(({ up }) => !up).map(({ link }) => link) : [];

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { matrixColumns } from '../../src/page/matrix-columns.ts';
-import type { MemberView, ResourceView } from '../../src/view/cluster-view.ts';
+import type { NodeView, ResourceView } from '../../src/view/cluster-view.ts';
 
-const members = Array.from({ length: 200 }, (_, at): MemberView => {
+const members = Array.from({ length: 200 }, (_, at): NodeView => {
   const marks = at === 0 ? ['leader'] : at < 3 ? [] : ['non-voting'];
   const level = at === 149 ? 'critical' : 'well';
   return { name: `n${at + 1}`, level, state: 'online', marks, standby: false, maintenance: false, runs: 1 };

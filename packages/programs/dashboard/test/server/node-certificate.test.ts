@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
-import type { PageAuthority } from '@holdfast/client';
+import type { DashboardAuthority } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { makeCertificate, type ServerCertificate } from '@holdfast/transport/certificate';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -26,10 +26,10 @@ function fileOf(member: string): string {
 }
 
 /** Fakes a cluster that keeps the first proposed CA. `certificateOf` returns the certificate of a node's dashboard. */
-function cluster(problem?: HoldfastError, stored?: PageAuthority) {
+function cluster(problem?: HoldfastError, stored?: DashboardAuthority) {
   let known = stored;
   const client = {
-    pageAuthority: async (proposed: PageAuthority) => {
+    dashboardAuthority: async (proposed: DashboardAuthority) => {
       if (problem) throw problem;
       known ??= proposed;
       return known;
@@ -94,7 +94,7 @@ function verifiesStrictly(ca: string, cert: string): boolean {
 }
 
 /** Creates a certificate without key identifiers, as version 0.9.0 did. */
-function olderCertificate(subject: string, extensions: readonly string[], issuer?: PageAuthority) {
+function olderCertificate(subject: string, extensions: readonly string[], issuer?: DashboardAuthority) {
   const pathOf = (name: string) => join(directory, name);
   writeFileSync(pathOf('issuer.pem'), issuer ? issuer.certificate + issuer.key : '');
   const all = [...extensions, 'subjectKeyIdentifier=none', 'authorityKeyIdentifier=none'];

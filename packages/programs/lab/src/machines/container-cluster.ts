@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path';
 import {
   clearDirectory,
   type DevRecord,
-  layOutMembers,
+  layOutNodes,
   processStartTime,
   refuseSecondCluster,
   writeDevRecord,
   writeInitialDefaults,
-  writeMemberConfiguration,
+  writeNodeConfiguration,
 } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { clientOf } from '../dev-faults.ts';
@@ -57,7 +57,7 @@ export interface ContainerCluster {
  */
 export async function startContainerCluster(options: ContainerClusterOptions): Promise<ContainerCluster> {
   const { directory, root, signal, diskMib, progress = () => undefined } = options;
-  const members = layOutMembers({
+  const members = layOutNodes({
     directory,
     nodes: options.nodes,
     subnet: 0,
@@ -70,7 +70,7 @@ export async function startContainerCluster(options: ContainerClusterOptions): P
   for (const member of members) {
     if (dirname(member.socket) !== member.directory)
       throw new HoldfastError('USAGE', { problem: `the path ${directory} is too long for Unix sockets` });
-    writeMemberConfiguration(member, {
+    writeNodeConfiguration(member, {
       stateDir: '/var/lib/holdfast',
       logFile: member.logFile,
       agentDirs: [join(root, 'resource-agents/dist/ocf')],

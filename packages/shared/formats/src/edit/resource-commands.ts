@@ -57,7 +57,7 @@ export function resourcesNamed(draft: ConfigurationDraft, id: string): readonly 
 }
 
 /** How a command treats values set on the members of the resource. */
-export interface MemberOptions {
+export interface NodeRuntimeOptions {
   /** Whether to keep the members' own values, even if they conflict. @default false */
   readonly keepMembers?: boolean;
 }
@@ -71,7 +71,7 @@ export function setTargetRole(
   draft: ConfigurationDraft,
   id: string,
   role: string,
-  options: MemberOptions = {},
+  options: NodeRuntimeOptions = {},
 ): void {
   for (const each of resourcesNamed(draft, id)) {
     clearTimedStop(draft, commandTarget(draft, each));
@@ -109,7 +109,7 @@ function setAndClearMembers(
   id: string,
   name: string,
   value: string,
-  { keepMembers = false }: MemberOptions = {},
+  { keepMembers = false }: NodeRuntimeOptions = {},
 ): void {
   const target = commandTarget(draft, id);
   setResourceValue(draft, target, 'meta', name, value);

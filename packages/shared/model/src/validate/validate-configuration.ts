@@ -7,7 +7,7 @@ import { primitivesOf } from '../configuration/primitives-of.ts';
 import type { Primitive, Resource } from '../configuration/resource.ts';
 import { LIMITS } from '../limits.ts';
 import { parseDurationMs } from '../values/duration.ts';
-import { matchNodeName } from '../values/member-name.ts';
+import { matchNodeName } from '../values/node-name.ts';
 import { checkEntity } from './check-entity.ts';
 import { EMPTY_INDEX, updateIndex } from './configuration-index.ts';
 import { findGuaranteeErrors } from './find-guarantee-errors.ts';

@@ -46,7 +46,7 @@ function decode(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes);
 }
 
-async function startMember(harness: TransportHarness, name: string): Promise<Member> {
+async function startNode(harness: TransportHarness, name: string): Promise<Member> {
   const messages: Member['messages'] = [];
   const gossip: Member['gossip'] = [];
   const changes: LinkState[] = [];
@@ -75,7 +75,7 @@ function handleRequest(
 
 async function connect(harness: TransportHarness, ...names: readonly string[]): Promise<Member[]> {
   const members: Member[] = [];
-  for (const name of names) members.push(await startMember(harness, name));
+  for (const name of names) members.push(await startNode(harness, name));
   const peers = members.map((member) => member.peer);
   for (const member of members) member.transport.setPeers(peers);
   await harness.until(() => members.every((member) => allConnected(member, (names.length - 1) * 2)));

@@ -1,7 +1,7 @@
 import type { TicketChange } from '@holdfast/model';
 import type { Author } from '../author.ts';
 import type { ApiError } from '../control.ts';
-import type { PageAuthority, PageToken } from '../dashboard-auth.ts';
+import type { DashboardAuthority, DashboardToken } from '../dashboard-auth.ts';
 import type { DlmBatch } from '../dlm.ts';
 import type { DrainChange } from './drain-change.ts';
 import type { StopFencingRecord } from './stop-fencing-record.ts';
@@ -10,7 +10,7 @@ import type { StopFencingRecord } from './stop-fencing-record.ts';
 export type AttributeChanges = Readonly<Record<string, string | null>>;
 
 /** A node incarnation that may be running an instance. */
-export interface Holder {
+export interface Owner {
   readonly node: string;
   readonly incarnation: number;
   /** Set if the instance may arrive by live migration, without any operation on that node. */
@@ -22,7 +22,7 @@ export interface Holder {
 }
 
 /** An ownership record: an instance or promoted role, and a node incarnation that may be running it. */
-export interface OwnershipRecord extends Holder {
+export interface OwnershipRecord extends Owner {
   readonly instance: string;
 }
 
@@ -101,7 +101,12 @@ export type ReplicatedCommand =
     }
   // In the stored names of the next four commands, "page" means the dashboard.
   /** Adds a dashboard access token. */
-  | { readonly kind: 'pageToken'; readonly token: PageToken; readonly by?: Author; readonly atMs: number }
+  | {
+      readonly kind: 'pageToken';
+      readonly token: DashboardToken;
+      readonly by?: Author;
+      readonly atMs: number;
+    }
   /** Revokes a dashboard access token. */
   | {
       readonly kind: 'pageTokenEnd';
@@ -113,7 +118,7 @@ export type ReplicatedCommand =
   /** Sets the dashboard CA, unless the existing one may still sign. */
   | {
       readonly kind: 'pageAuthority';
-      readonly authority: PageAuthority;
+      readonly authority: DashboardAuthority;
       readonly by?: Author;
       readonly atMs: number;
     }

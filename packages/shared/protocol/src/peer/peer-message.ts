@@ -1,6 +1,6 @@
 import type { GraphAction, ResourceHistory } from '@holdfast/model';
 import type { ApiRequest, ApiResponse, ReadIndexRequest } from '../control.ts';
-import type { MemberContact } from '../join-protocol.ts';
+import type { NodeContact } from '../join-protocol.ts';
 
 /** A Raft message. The `consensus` package defines and validates the body. */
 export interface ConsensusPart {
@@ -398,7 +398,7 @@ export interface WholeStatus extends StatusVersion {
 export interface RosterNews {
   readonly kind: 'roster';
   readonly index: number;
-  readonly members: readonly MemberContact[];
+  readonly members: readonly NodeContact[];
 }
 
 /** The content of one frame: all messages from one step of a node for one peer and link. */

@@ -1,5 +1,5 @@
 import type { LogRecord } from '@holdfast/ports';
-import type { ApiRequest, ApiResponse, MemberContact } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse, NodeContact } from '@holdfast/protocol';
 import type { Checkers } from '../checkers/all-checkers.ts';
 import type { ClusterDesign, ClusterTiming } from '../workload/cluster-design.ts';
 import type { Extras } from '../workload/extras.ts';
@@ -55,7 +55,7 @@ export interface WorldContext extends PowerSwitch {
   computations: number;
   objects: ObjectStore | undefined;
   host(name: string): SimulatedHost;
-  contact(name: string): MemberContact;
+  contact(name: string): NodeContact;
   linkNumbers(): readonly number[];
   note(text: string): void;
   observeQuorum(): void;

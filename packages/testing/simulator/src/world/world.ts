@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { FIRST_RECORD_KEY, OUTDATED_KEY, type PolicyAnswer } from '@holdfast/node';
 import type { LogRecord } from '@holdfast/ports';
-import type { ApiRequest, ApiResponse, MemberContact } from '@holdfast/protocol';
+import type { ApiRequest, ApiResponse, NodeContact } from '@holdfast/protocol';
 import { Checkers } from '../checkers/all-checkers.ts';
 import type { ClusterDesign, ClusterTiming } from '../workload/cluster-design.ts';
 import { type Extras, NO_EXTRAS } from '../workload/extras.ts';
@@ -126,7 +126,7 @@ export class World implements WorldContext {
   }
 
   /** Returns a host's identity and addresses, as its operator knows them. */
-  contact(name: string): MemberContact {
+  contact(name: string): NodeContact {
     const addresses = this.#links.map((link) => `10.${link}.0.${name.slice(1)}:7000`);
     return { name, peerId: this.host(name).peerId, addresses };
   }

@@ -18,7 +18,7 @@ import { WAITS } from '../../waits.ts';
 import type { FenceHosts } from './fence-hosts.ts';
 import { PowerOn } from './power-on.ts';
 import { ReportedFenceRuns } from './reported-fence-runs.ts';
-import { ReturningMembers } from './returning-members.ts';
+import { ReturningNodes } from './returning-nodes.ts';
 import { type FenceDone, WatchdogFencing } from './watchdog-fencing.ts';
 
 type Context = Uses<
@@ -60,7 +60,7 @@ export class FenceCoordinator {
     ended: (outcome) => this.#handleOutcome(outcome),
   };
   readonly #reportedRuns: ReportedFenceRuns;
-  readonly #returning: ReturningMembers;
+  readonly #returning: ReturningNodes;
   readonly #powerOn: PowerOn;
   readonly #work = new Map<string, Work>();
   /** Recent fencing results, newest first. */
@@ -91,7 +91,7 @@ export class FenceCoordinator {
     this.#service = service;
     this.#powerOn = new PowerOn(context, hosts, service.runs);
     this.#reportedRuns = new ReportedFenceRuns(context);
-    this.#returning = new ReturningMembers(context);
+    this.#returning = new ReturningNodes(context);
   }
 
   get enabled(): boolean {

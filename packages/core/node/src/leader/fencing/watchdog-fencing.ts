@@ -1,5 +1,4 @@
-import type { MemberRecord } from '@holdfast/cluster-state';
-import { isPresent } from '@holdfast/cluster-state';
+import { isPresent, type NodeRecord } from '@holdfast/cluster-state';
 import { isMajority } from '@holdfast/consensus';
 import type { FenceOrder } from '@holdfast/fencing';
 import type { ConfigurationFacts } from '@holdfast/model';
@@ -72,7 +71,7 @@ export class WatchdogFencing {
   ): boolean {
     if (!isConfigured(facts) || this.withheld.size > 0) return false;
     const hosts = [...members.values()].filter(({ witness }) => !witness);
-    const counts = ({ name, watchdogMs }: MemberRecord) => watchdogMs !== null && this.#isDispensable(name);
+    const counts = ({ name, watchdogMs }: NodeRecord) => watchdogMs !== null && this.#isDispensable(name);
     const running = hosts.filter(({ status }) => status === 'admitted' || status === 'lost');
     return running.some(counts) && running.every((each) => each.status !== 'lost' || counts(each));
   }
@@ -131,7 +130,7 @@ export class WatchdogFencing {
   }
 
   /** Returns the log entry that is due for a node, if one is. */
-  next(record: MemberRecord): Extract<ReplicatedCommand, { kind: 'reset' | 'proof' }> | undefined {
+  next(record: NodeRecord): Extract<ReplicatedCommand, { kind: 'reset' | 'proof' }> | undefined {
     const { replica, nowMs, wallMs, waits } = this.#context;
     const { name, status, incarnation, watchdogMs } = record;
     if (this.withheld.has(name) && !this.obstacle(name)) this.withheld.delete(name);
@@ -172,7 +171,7 @@ export class WatchdogFencing {
     return Math.max(nowMs - toleratedMs, this.#list.sinceMs, this.#leases.newestGrantMs(name));
   }
 
-  #finish({ order, done }: Request, { name, status }: MemberRecord): void {
+  #finish({ order, done }: Request, { name, status }: NodeRecord): void {
     this.#requests.delete(name);
     const isConfirmed = status === 'fenced';
     if (isConfirmed && this.#context.replica.state.confirmations.get(name)?.wasReset) this.#onReset(order);

@@ -10,7 +10,7 @@ import {
 } from '@holdfast/cluster-state';
 import { OP_STATUS, ownershipSubject, promotedOwnership, type ResourceHistory } from '@holdfast/model';
 import { encodeAuditAction } from '@holdfast/protocol';
-import type { Holder, OwnershipRecord } from '@holdfast/protocol/log';
+import type { Owner, OwnershipRecord } from '@holdfast/protocol/log';
 import type { Uses } from '../../node-context.ts';
 import { ownershipRecordName } from './migration-targets.ts';
 import type { OwnershipTracker } from './ownership-tracker.ts';
@@ -55,8 +55,8 @@ export class DiscoveredInstances {
     const { incarnation } = record;
     const found: OwnershipRecord[] = [];
     for (const instance of instances) {
-      const holders = state.holders.get(instance) ?? [];
-      if (holders.some((each) => each.node === member && each.incarnation === incarnation)) {
+      const owners = state.owners.get(instance) ?? [];
+      if (owners.some((each) => each.node === member && each.incarnation === incarnation)) {
         this.#audited.delete(`${instance} ${member}`);
         continue;
       }
@@ -71,10 +71,10 @@ export class DiscoveredInstances {
       // No audit for a clone that was just deleted, because several instances are expected then.
       const isDeleted = facts.definitionOf(ownershipSubject(instance).resource) === undefined;
       // An instance that an earlier incarnation owned was started by the cluster, under the limits of that time.
-      const isNew = !holders.some(({ node }) => node === member);
+      const isNew = !owners.some(({ node }) => node === member);
       const mustBeAlone = facts.isExclusive(instance) && !facts.prefersAvailability(instance);
       if (isNew && mustBeAlone && !isDeleted && !this.#granting.has(ownershipRecordName(ownershipRecord)))
-        this.#auditDuplicate(instance, member, holders);
+        this.#auditDuplicate(instance, member, owners);
     }
     this.#grant(member, found);
   }
@@ -83,9 +83,9 @@ export class DiscoveredInstances {
    * Audits a violation of S1, caused by a manual start or by the init system at boot. The next transition stops the
    * instances, so the incident must be recorded for later analysis.
    */
-  #auditDuplicate(instance: string, member: string, holders: readonly Holder[]): void {
+  #auditDuplicate(instance: string, member: string, owners: readonly Owner[]): void {
     const { replica, outbox, wallMs } = this.#context;
-    const others = holders.filter(({ node, arriving }) => node !== member && !arriving);
+    const others = owners.filter(({ node, arriving }) => node !== member && !arriving);
     const active = others.filter(({ node, incarnation }) => {
       const entry = this.#reports.current(node, incarnation);
       return entry !== undefined && isActiveOnNode(entry, instance, () => true);

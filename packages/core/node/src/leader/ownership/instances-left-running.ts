@@ -1,7 +1,7 @@
 import {
   isKnownPromoted,
   isNotInstalled,
-  type MemberRecord,
+  type NodeRecord,
   neverRan,
   provesStopped,
   type ReportRegistry,
@@ -25,7 +25,7 @@ export interface LeftRunningParts {
  * progress there. In maintenance, services keep running without the daemon, and its next incarnation finds them.
  */
 export function instancesLeftRunning(
-  member: MemberRecord,
+  member: NodeRecord,
   { replica }: Context,
   { reports, current, planner }: LeftRunningParts,
 ): readonly string[] | undefined {

@@ -62,16 +62,16 @@ export class MigrationTargets {
    * 11 and 15).
    */
   isAnnounced({ instance, node, incarnation }: OwnershipRecord): boolean | undefined {
-    const { members, holders } = this.#context.replica.state;
+    const { members, owners } = this.#context.replica.state;
     const record = members.get(node);
     const here = record?.status === 'admitted' && record.incarnation === incarnation;
     const entry = here ? this.#reports.current(node, incarnation) : undefined;
-    const holder = holders
+    const owner = owners
       .get(instance)
       ?.find((each) => each.node === node && each.incarnation === incarnation && each.arriving);
-    if (!entry || !holder) return undefined;
+    if (!entry || !owner) return undefined;
     // Rule 6 applies to the target too: its probes must be recorded first.
-    return record?.probed === true && entry.appliedIndex >= (holder.since ?? 0);
+    return record?.probed === true && entry.appliedIndex >= (owner.since ?? 0);
   }
 
   /** Returns true if the target's newest operation was ordered after the instance could last have arrived. */
@@ -109,16 +109,16 @@ export class MigrationTargets {
 
   /** Returns a node's history for the policy engine, adjusted for what is known of a migration from or to that node. */
   read(member: string, entry: ReportedState, history: ResourceHistory): ResourceHistory {
-    const { ownershipRecords, holders } = this.#context.replica.state;
+    const { ownershipRecords, owners } = this.#context.replica.state;
     const isOpen = ownershipRecords.arriving.has(history.id);
-    const holder = (isOpen ? holders.get(history.id) : [])?.find(({ node, from }) => node === member && from);
+    const owner = (isOpen ? owners.get(history.id) : [])?.find(({ node, from }) => node === member && from);
     const own =
       migrationCheckOf(history) && !this.#isOnBothSides(history.id)
         ? withoutFailedMigration(history)
         : history;
-    if (!holder?.from) return isOpen && this.#hasArrivedElsewhere(history) ? asHandedOver(own) : own;
-    const target = { instance: history.id, ...holder };
-    if (this.needsStop(target, entry)) return withFailedMigration(own, holder.from.node);
+    if (!owner?.from) return isOpen && this.#hasArrivedElsewhere(history) ? asHandedOver(own) : own;
+    const target = { instance: history.id, ...owner };
+    if (this.needsStop(target, entry)) return withFailedMigration(own, owner.from.node);
     return this.#readTarget(target, entry, own);
   }
 
@@ -138,10 +138,10 @@ export class MigrationTargets {
 
   /** Returns true if the instance has stayed on the source of a failed migration and may be on its target too. */
   #isOnBothSides(instance: string): boolean {
-    const { holders, members } = this.#context.replica.state;
-    return (holders.get(instance) ?? []).some((holder) => {
-      const target = { instance, ...holder };
-      const entry = this.#reports.current(holder.node, members.get(holder.node)?.incarnation ?? 0);
+    const { owners, members } = this.#context.replica.state;
+    return (owners.get(instance) ?? []).some((owner) => {
+      const target = { instance, ...owner };
+      const entry = this.#reports.current(owner.node, members.get(owner.node)?.incarnation ?? 0);
       const history = entry?.histories.get(instance);
       if (!entry || !history || this.#progress(target) !== 'stayed') return false;
       return (
@@ -182,10 +182,10 @@ export class MigrationTargets {
     const known = new Set<string>();
     const migrating = this.#current.migrating();
     for (const instance of state.ownershipRecords.arriving) {
-      for (const holder of state.holders.get(instance) ?? []) {
-        if (!holder.arriving) continue;
-        known.add(ownershipRecordName({ instance, ...holder }));
-        if (this.#isSettled({ instance, ...holder }, migrating)) settled.push(holder.node);
+      for (const owner of state.owners.get(instance) ?? []) {
+        if (!owner.arriving) continue;
+        known.add(ownershipRecordName({ instance, ...owner }));
+        if (this.#isSettled({ instance, ...owner }, migrating)) settled.push(owner.node);
       }
     }
     for (const name of [...this.#quietSince.keys()]) if (!known.has(name)) this.#forget(name);
@@ -230,8 +230,8 @@ export class MigrationTargets {
   /** Returns true if every other owner is admitted, all nodes have reported, and no migration is pending. */
   #isQuiet({ instance, node }: OwnershipRecord, migrating: ReadonlySet<string>): boolean {
     if (migrating.has(instance)) return false;
-    const { members, holders } = this.#context.replica.state;
-    for (const other of holders.get(instance) ?? []) {
+    const { members, owners } = this.#context.replica.state;
+    for (const other of owners.get(instance) ?? []) {
       if (other.node === node) continue;
       const record = members.get(other.node);
       if (record?.status !== 'admitted' || record.incarnation < other.incarnation) return false;

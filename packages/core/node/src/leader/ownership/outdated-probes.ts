@@ -1,6 +1,6 @@
 import {
   blocksUnprobed,
-  type MemberRecord,
+  type NodeRecord,
   type ReportRegistry,
   UNPROBED_LEVEL,
 } from '@holdfast/cluster-state';
@@ -97,7 +97,7 @@ export class OutdatedProbes {
     });
   }
 
-  #lostNodes(): MemberRecord[] {
+  #lostNodes(): NodeRecord[] {
     const { state, facts } = this.#context.replica;
     return [...state.members.values()].filter((each) => blocksUnprobed(each, facts));
   }

@@ -3,8 +3,8 @@ import {
   hasArrived,
   hasRecord,
   isLimited,
-  type MemberRecord,
   mayBeRenamedTo,
+  type NodeRecord,
   type ReportedState,
   type ReportRegistry,
   serviceKeys,
@@ -66,7 +66,7 @@ export class OwnershipTracker {
   advance(): void {
     const { state } = this.#context.replica;
     // Whether an owned instance will ever be probed depends on the configuration and on the node records.
-    const basis = `${state.configIndex} ${state.memberVersion}`;
+    const basis = `${state.configIndex} ${state.nodeVersion}`;
     if (basis !== this.#reviewed) for (const member of state.members.keys()) this.review(member);
     this.#reviewed = basis;
     for (const member of this.arrivals.advance()) this.review(member);
@@ -90,19 +90,19 @@ export class OwnershipTracker {
     const { members } = state;
     const instance = requiredOwnership(action);
     if (instance === undefined) return undefined;
-    const holder =
+    const owner =
       action.operation === 'migrate_to' ? (action.attributes.CRM_meta_migrate_target ?? node) : node;
     const on = (name: string) => ({ node: name, incarnation: members.get(name)?.incarnation ?? 0 });
     const from = action.operation === 'migrate_to' ? { from: on(node) } : {};
     const isArriving = MIGRATING.has(action.operation) && facts.isExclusive(instance);
-    return { instance, ...on(holder), ...(isArriving ? { ...ARRIVING, ...from } : {}) };
+    return { instance, ...on(owner), ...(isArriving ? { ...ARRIVING, ...from } : {}) };
   }
 
   isGranted(ownershipRecord: OwnershipRecord): boolean {
     // A release in flight would revoke this grant, as when one transition stops and starts an instance on a node.
     if (this.#releasing.has(ownershipRecordName(ownershipRecord))) return false;
-    const holders = this.#context.replica.state.holders.get(ownershipRecord.instance) ?? [];
-    return holders.some(
+    const owners = this.#context.replica.state.owners.get(ownershipRecord.instance) ?? [];
+    return owners.some(
       ({ node, incarnation, arriving, from }) =>
         node === ownershipRecord.node &&
         incarnation === ownershipRecord.incarnation &&
@@ -167,10 +167,10 @@ export class OwnershipTracker {
   needsHistory({ resource: about }: GraphAction, member: string): boolean {
     if (!about) return false;
     const own = instanceOf(about);
-    const { ownershipRecords, holders } = this.#context.replica.state;
+    const { ownershipRecords, owners } = this.#context.replica.state;
     return [...ownershipRecords.instancesOf(ownershipSubject(own).resource)].some((instance) => {
       if (!ownershipSubject(instance).promotedRole && own !== instance) return false;
-      return holders
+      return owners
         .get(instance)
         ?.some(
           (each) => each.node === member && !this.#releasing.has(ownershipRecordName({ instance, ...each })),
@@ -195,13 +195,12 @@ export class OwnershipTracker {
     const moved: OwnershipRecord[] = [];
     const arrived: OwnershipRecord[] = [];
     for (const instance of replica.state.ownershipRecords.heldAt(member)) {
-      for (const holder of replica.state.holders.get(instance) ?? []) {
-        const { node, incarnation } = holder;
+      for (const owner of replica.state.owners.get(instance) ?? []) {
+        const { node, incarnation } = owner;
         if (node !== member || incarnation > record.incarnation) continue;
         const history = entry.histories.get(instance);
-        if (history && !holder.from && incarnation === record.incarnation && this.#held.has(history))
-          continue;
-        const { since: _, ...held } = holder;
+        if (history && !owner.from && incarnation === record.incarnation && this.#held.has(history)) continue;
+        const { since: _, ...held } = owner;
         const ownershipRecord: OwnershipRecord = { instance, ...held };
         const isUnseen = this.#stoppedUnobserved(ownershipRecord, record, entry);
         const evidence = isUnseen ? 'released' : assessOwnership(entry, instance, incarnation);
@@ -210,7 +209,7 @@ export class OwnershipTracker {
         if (evidence === 'released') {
           const { arrivals } = this;
           const fresh =
-            !holder.arriving ||
+            !owner.arriving ||
             (isUnseen
               ? arrivals.isQuiet(ownershipRecord)
               : arrivals.isFresh(ownershipRecord, entry) && !arrivals.needsStop(ownershipRecord, entry));
@@ -222,7 +221,7 @@ export class OwnershipTracker {
             stopped.push(ownershipRecord);
         } else if (incarnation < record.incarnation) moved.push(ownershipRecord);
         else if (
-          holder.from &&
+          owner.from &&
           history &&
           (hasArrived(history) || this.arrivals.hasTakenOver(ownershipRecord, entry))
         )
@@ -238,7 +237,7 @@ export class OwnershipTracker {
    */
   #stoppedUnobserved(
     { instance, incarnation }: OwnershipRecord,
-    { probed }: MemberRecord,
+    { probed }: NodeRecord,
     entry: ReportedState,
   ): boolean {
     if (hasRecord(entry, instance)) return false;
@@ -259,16 +258,14 @@ export class OwnershipTracker {
   #hasUnprobedInstance({ instance, node: member }: OwnershipRecord, { histories }: ReportedState): boolean {
     const { resource, promotedRole } = ownershipSubject(instance);
     if (!promotedRole) return false;
-    const { ownershipRecords, holders } = this.#context.replica.state;
+    const { ownershipRecords, owners } = this.#context.replica.state;
     return [...ownershipRecords.instancesOf(resource)].some(
       (other) =>
-        other !== instance &&
-        !histories.has(other) &&
-        holders.get(other)?.some(({ node }) => node === member),
+        other !== instance && !histories.has(other) && owners.get(other)?.some(({ node }) => node === member),
     );
   }
 
-  #propose({ stopped, moved, arrived }: Findings, { name, incarnation }: MemberRecord): void {
+  #propose({ stopped, moved, arrived }: Findings, { name, incarnation }: NodeRecord): void {
     const isOwn = (each: OwnershipRecord) => each.node === name && each.incarnation <= incarnation;
     assert(
       [stopped, moved, arrived].flat().every(isOwn),

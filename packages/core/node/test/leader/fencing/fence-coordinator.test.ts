@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { ConfigurationFacts } from '../../../../../shared/model/src/configuration/configuration-facts.ts';
 import { FenceSetup } from '../../../src/fence-setup.ts';
 import { FenceCoordinator } from '../../../src/leader/fencing/fence-coordinator.ts';
-import type { FenceExecutor } from '../../../src/member/fence-executor.ts';
+import type { FenceExecutor } from '../../../src/local/fence-executor.ts';
 import type { NodeContext } from '../../../src/node-context.ts';
 import { createFenceService } from '../../../src/node-fencing.ts';
 

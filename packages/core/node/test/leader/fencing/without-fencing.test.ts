@@ -313,7 +313,7 @@ describe('the promoted role of a clone with one promoted instance', () => {
   test('is granted in the log before the promotion, like the start of a primitive', () => {
     const world = promotable({});
     expect(promotions(world)).toHaveLength(1);
-    expect(world.leader()?.node?.inspect().holders.get('db#promoted')).toEqual([
+    expect(world.leader()?.node?.inspect().owners.get('db#promoted')).toEqual([
       { node: 'n2', incarnation: 1 },
     ]);
   });

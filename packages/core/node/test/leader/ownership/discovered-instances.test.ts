@@ -9,7 +9,7 @@ import {
 } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { guardUnrecordedInstances } from '../../../../cluster-state/src/earlier/unrecorded-instances.ts';
-import { newMember } from '../../../../cluster-state/src/replicated/member-record.ts';
+import { newMember } from '../../../../cluster-state/src/replicated/node-record.ts';
 import { ReplicatedState } from '../../../../cluster-state/src/replicated/replicated-state.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
@@ -148,11 +148,11 @@ describe('below feature level 8, the instances that a change gives to a lost nod
   function newlyExclusive(before: Configuration, after: Configuration, featureLevel: number): string[] {
     const state = new ReplicatedState();
     const known = { name: 'n1', peerId: 'p', addresses: [], voter: true, witness: false, incarnation: 1 };
-    state.updateMember(newMember(known), { status: 'lost' });
+    state.updateNode(newMember(known), { status: 'lost' });
     state.featureLevel = featureLevel;
     state.configuration = { ...state.configuration, configuration: before };
     guardUnrecordedInstances(state, 1, after);
-    return [...state.holders.keys()];
+    return [...state.owners.keys()];
   }
   const whole = (...resources: Resource[]) => ({ ...EMPTY_CONFIGURATION, resources });
   const several = { promotable: 'true', 'promoted-max': '2' };

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import type { PageAuthorityReport } from '@holdfast/client';
+import type { DashboardAuthorityReport } from '@holdfast/client';
 import { HoldfastError, hasKeyIdentifier } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -32,7 +32,7 @@ export class DashboardAuthority extends HoldfastCommand {
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(DashboardAuthority);
     const client = this.client(flags);
-    const known = await client.pageAuthorityReport();
+    const known = await client.dashboardAuthorityReport();
     if (!known) {
       if (args.action === 'show')
         throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'dashboard', id: 'CA', hint: NONE });
@@ -46,7 +46,7 @@ export class DashboardAuthority extends HoldfastCommand {
       this.logToStderr(isExact ? EXACT_SCOPE : WIDE_SCOPE);
       return known;
     }
-    await client.endPageAuthority();
+    await client.endDashboardAuthority();
     this.printLines(
       'Dashboards that are open get a certificate from a new CA within a minute, the others when next opened.',
       `Then import the new CA certificate into your browsers: ${this.config.bin} dashboard authority show`,
@@ -55,7 +55,7 @@ export class DashboardAuthority extends HoldfastCommand {
   }
 }
 
-function describe({ certificate, names }: PageAuthorityReport): string {
+function describe({ certificate, names }: DashboardAuthorityReport): string {
   const { subject, fingerprint256, validTo } = new X509Certificate(certificate);
   const until = new Date(validTo).toISOString().slice(0, 10);
   return `${subject.replace('CN=', '')}, valid until ${until} for ${names.join(', ')}; SHA-256 ${fingerprint256}`;

@@ -1,5 +1,5 @@
 import { restrictStandardOutput } from '@holdfast/admin';
-import type { ControlClient, PageTokenReport } from '@holdfast/client';
+import type { ControlClient, DashboardTokenReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { durationFlagOr } from '../../command/duration-flag.ts';
@@ -47,7 +47,7 @@ export class DashboardToken extends HoldfastCommand {
     const { action, subject } = args;
     const client = this.client(flags);
     if (action === 'list') {
-      const tokens = await client.pageTokens();
+      const tokens = await client.dashboardTokens();
       await this.reader(flags).checkAge();
       this.printLines(...(tokens.length === 0 ? ['no dashboard tokens exist'] : tokens.map(lineOf)));
       return tokens;
@@ -57,11 +57,11 @@ export class DashboardToken extends HoldfastCommand {
       throw new HoldfastError('USAGE', { problem: `missing ${missing}` });
     }
     if (action === 'revoke') {
-      await client.revokePageToken(subject);
+      await client.revokeDashboardToken(subject);
       this.printLines(`revoked token ${subject}`);
       return { revoked: subject };
     }
-    const made = await client.addPageToken({
+    const made = await client.addDashboardToken({
       name: subject,
       roles: flags.role ?? [],
       validMs: flags['valid-for'],
@@ -90,7 +90,7 @@ async function describeDashboardUrls(client: ControlClient): Promise<string> {
     : 'no node serves the dashboard on the network yet: set "dashboard" in the node settings';
 }
 
-function lineOf({ id, name, roles, expiresAtMs, madeBy }: PageTokenReport): string {
+function lineOf({ id, name, roles, expiresAtMs, madeBy }: DashboardTokenReport): string {
   const rights = roles.length > 0 ? roles.join(', ') : `as acl_target ${name}`;
   const isExpired = expiresAtMs < Date.now();
   const expiry = `${isExpired ? 'expired' : 'expires'} ${dayOf(expiresAtMs)}`;
