@@ -3,11 +3,10 @@ import {
   OCF,
   OP_STATUS,
   PROMOTION_DEFERRED_EXIT_CODE,
-  STARTING,
   stateOfExitCode,
 } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
+import { CHANGING, type Job, type Recurring, type ResourceSlot } from './resource-slot.ts';
 
 /** The result that replaces "stopped" while a start that could not be killed may still take effect. */
 const STUCK_START_RESULT = {
@@ -25,9 +24,6 @@ export function withTargetGone(result: AgentResult): AgentResult {
 
 /** Operations after which another node may be given the instance or its role. */
 export const GIVING_UP: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
-
-/** Operations that change a resource's state and therefore cancel its recurring operations. */
-export const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
 
 /** Returns true for a requested action that leaves the role and the parameters as they are, and so has no record. */
 export function isUnrecorded({ request, operation }: Job): boolean {

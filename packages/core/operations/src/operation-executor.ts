@@ -21,7 +21,6 @@ import { FailureCounter } from './failure-counter.ts';
 import { FollowUpRuns } from './follow-up-runs.ts';
 import {
   awaitsFirstResult,
-  CHANGING,
   failIfStartStuck,
   GIVING_UP,
   hasResultChanged,
@@ -41,7 +40,7 @@ import { needsMetadata } from './operation-digests.ts';
 import { logNotification, logOperation } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { probeOf } from './persisted-resource.ts';
-import { type ActionRequest, hasReportedFailure, type Job, ResourceSlot } from './resource-slot.ts';
+import { type ActionRequest, CHANGING, hasReportedFailure, type Job, ResourceSlot } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
 import type { AgentOutbox, Runner } from './runner.ts';
 import { startedInstanceOf, timeoutFor } from './started-instance.ts';

@@ -4,13 +4,13 @@ import {
   OCF,
   OP_STATUS,
   type ResourceHistory,
+  STARTING,
   stateOfExitCode,
 } from '@holdfast/model';
 import { parameterDigest } from '@holdfast/policy-engine';
 import type { ActionOutcome, AgentResult } from '@holdfast/ports';
 import type { ApiRequest, FencingToken } from '@holdfast/protocol';
 import { isSameAgent } from './agent-metadata-cache.ts';
-import { CHANGING } from './job-result.ts';
 import { OperationHistory } from './operation-history.ts';
 import type { PersistedResource } from './persisted-resource.ts';
 import {
@@ -25,6 +25,9 @@ import {
 
 /** Operations that create an instance here. It may be running with their parameters from the moment they start. */
 const CREATES_INSTANCE: ReadonlySet<string> = new Set(['start', 'migrate_from']);
+
+/** Operations that change a resource's state and therefore cancel its recurring operations. */
+export const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
 
 export type ActionRequest = Extract<ApiRequest, { kind: 'resourceAction' }>;
 

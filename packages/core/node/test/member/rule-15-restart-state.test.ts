@@ -44,19 +44,22 @@ describe('a restart in place depends on the present state', () => {
   test.each([
     ['with', monitored('app', 'meta failure-timeout=5s')],
     ['without', 'primitive app ocf:test:app meta failure-timeout=5s'],
-  ])('a leader recovers a dependent %s a monitor that was left stopped for longer than that', (_name, app) => {
-    const cluster = alone(pair(monitored('disk'), app, 'group site disk app', home('site')));
-    cluster.faults.set('n1 start app', 1);
-    crash(cluster, 'disk');
-    cluster.run(14_000);
-    const attempts = cluster.logged('restart-in-place').length;
-    cluster.run(30_000, () => cluster.logged('restart-in-place').length > attempts);
-    cluster.run(500);
-    cluster.faults.clear();
-    cluster.cuts.clear();
-    cluster.run(10_000);
-    expect(cluster.where('app')).toEqual(['n1']);
-  });
+  ])(
+    'a leader recovers a dependent %s a monitor that was left stopped for longer than that',
+    (_name, app) => {
+      const cluster = alone(pair(monitored('disk'), app, 'group site disk app', home('site')));
+      cluster.faults.set('n1 start app', 1);
+      crash(cluster, 'disk');
+      cluster.run(14_000);
+      const attempts = cluster.logged('restart-in-place').length;
+      cluster.run(30_000, () => cluster.logged('restart-in-place').length > attempts);
+      cluster.run(500);
+      cluster.faults.clear();
+      cluster.cuts.clear();
+      cluster.run(10_000);
+      expect(cluster.where('app')).toEqual(['n1']);
+    },
+  );
 
   test('a hard error of a provider counts only while it lasts, and the refusal is logged once and shown', () => {
     const cluster = alone(site());
