@@ -1,7 +1,13 @@
-import { OCF, OP_STATUS, STARTING, stateOfExitCode } from '@holdfast/model';
+import { OCF } from '@holdfast/model';
+import { OP_STATUS } from '@holdfast/model';
+import { stateOfExitCode } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import { isOwnDatabaseAgent, PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/replication';
-import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
+import { isOwnDatabaseAgent } from '@holdfast/replication';
+import { PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/replication';
+import { type Job } from './resource-slot.ts';
+import { type Recurring } from './resource-slot.ts';
+import { type ResourceSlot } from './resource-slot.ts';
+import { CHANGING } from './resource-slot.ts';
 
 /** The result that replaces "stopped" while a start that could not be killed may still take effect. */
 const STUCK_START_RESULT = {
@@ -19,9 +25,6 @@ export function withTargetGone(result: AgentResult): AgentResult {
 
 /** Operations after which another node may be given the instance or its role. */
 export const GIVING_UP: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
-
-/** Operations that change a resource's state and therefore cancel its recurring operations. */
-export const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
 
 /** Returns true for a requested action that leaves the role and the parameters as they are, and so has no record. */
 export function isUnrecorded({ request, operation }: Job): boolean {
