@@ -138,7 +138,7 @@ describe('after a power failure whose storage returns late', () => {
   });
 });
 
-test('a group is retried although the failures of its last member leave it no node with room', () => {
+test('the last member of a group is retried beside the first, although no other node has room', () => {
   const load = 'utilization cpu=1';
   const cluster = new StackCluster(
     `node n1 ${load}\nnode n2 ${load}\nproperty placement-strategy=utilization
@@ -149,7 +149,7 @@ ${monitored('db', load)}\n${monitored('app')}\ngroup shop db app`,
   cluster.faults.set('n2 start app', 1);
   cluster.crash('n2', 'app');
   cluster.run(5000);
-  expect(cluster.where('db')).toEqual([]);
+  expect([cluster.where('db'), cluster.where('app')]).toEqual([['n2'], []]);
   cluster.faults.clear();
   cluster.run(30_000);
   expect(['mail', 'db', 'app'].map((id) => cluster.where(id))).toEqual([['n1'], ['n2'], ['n2']]);

@@ -63,7 +63,7 @@ export function addDependentScores(
     options,
   });
   if (merged === undefined || merged === target.allowed) return;
-  if (protectsProviders(state) && isDrawnInVain(state, target, merged)) return;
+  if (colocation.score > 0 && protectsProviders(state) && isDrawnInVain(state, target, merged)) return;
   target.allowed.adopt(merged, colocation.id);
 }
 

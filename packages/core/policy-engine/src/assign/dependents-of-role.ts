@@ -1,13 +1,14 @@
 import { INFINITY_SCORE } from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Colocation } from '../state/constraints.ts';
+import type { NodeInstance } from '../state/node-instance.ts';
 import type { NodeTable } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { colocationsWith, hasInfluence } from './colocation-lists.ts';
 import { mergeScores } from './colocation-scores.ts';
 import { homeOf } from './instance-placement.ts';
-import { banInsufficientCapacity } from './utilization.ts';
+import { hasRoomFor, mandatorySet, protectsProviders } from './utilization.ts';
 
 /**
  * Moves those eligible instances to the front beside which the dependents of the promoted role can run. Pacemaker only
@@ -17,44 +18,44 @@ import { banInsufficientCapacity } from './utilization.ts';
 export function preferNodesOfDependents(state: ClusterState, clone: ResourceInstance): void {
   // Such a score belongs to an unmanaged primary, or to a node that the operator has chosen.
   if (clone.children.some(({ sortIndex }) => sortIndex >= INFINITY_SCORE)) return;
-  let suitable = clone.children.filter((each) => each.managed && each.sortIndex >= 0 && each.priority >= 0);
-  const eligibleCount = suitable.length;
-  for (const colocation of colocationsWith(clone)) {
-    const { primaryRole, score, dependent } = colocation;
-    if (primaryRole !== Role.promoted || score < INFINITY_SCORE || !hasInfluence(colocation)) continue;
-    if (
-      dependent.top(true).isCollective ||
-      dependent.primitives().some(({ nextRole }) => nextRole === Role.stopped)
-    )
-      continue;
-    const scores = scoresOfDependent(state, clone, colocation);
+  const colocations = colocationsWith(clone).filter(isOfWantedDependent);
+  const eligible = clone.children.filter((each) => each.managed && each.sortIndex >= 0 && each.priority >= 0);
+  let suitable = eligible;
+  const narrow = (isSuitable: (node: NodeInstance) => boolean) => {
     const left = suitable.filter((each) => {
       const node = homeOf(each);
-      return node !== undefined && scores.score(node.index) > -INFINITY_SCORE;
+      return node !== undefined && isSuitable(node);
     });
     if (left.length > 0) suitable = left;
+  };
+  for (const colocation of colocations) {
+    const scores = scoresOfDependent(state, clone, colocation);
+    narrow(({ index }) => scores.score(index) > -INFINITY_SCORE);
   }
-  if (suitable.length < eligibleCount)
+  // As for a primitive, the capacity decides only among the nodes that the bans leave.
+  for (const { dependent } of protectsProviders(state) ? colocations : []) {
+    const first = dependent.primitives().slice(0, 1);
+    const together = first.flatMap((each) => [...mandatorySet(state, each)]);
+    narrow((node) => hasRoomFor(state, node, first));
+    narrow((node) => hasRoomFor(state, node, together));
+  }
+  if (suitable.length < eligible.length)
     clone.children = [...suitable, ...clone.children.filter((each) => !suitable.includes(each))];
+}
+
+function isOfWantedDependent(colocation: Colocation): boolean {
+  const { primaryRole, score, dependent } = colocation;
+  if (primaryRole !== Role.promoted || score < INFINITY_SCORE || !hasInfluence(colocation)) return false;
+  return (
+    !dependent.top(true).isCollective &&
+    dependent.primitives().every(({ nextRole }) => nextRole !== Role.stopped)
+  );
 }
 
 /** Returns the scores of a dependent, with those of its own dependents. They are -INFINITY where it cannot run. */
 function scoresOfDependent(state: ClusterState, clone: ResourceInstance, colocation: Colocation): NodeTable {
-  const source = colocation.dependent;
   const table = clone.allowed.draft();
   table.scores.fill(0);
-  // The dependent is placed later, so the nodes that are too small for it are only banned for this merge.
-  const [first] = source.primitives();
-  const saved = first?.assigned === false ? first.allowed.copy() : undefined;
-  if (first && saved) banInsufficientCapacity(state, first);
-  const merged = mergeScores(state, {
-    source,
-    target: clone,
-    table,
-    colocation,
-    factor: 1,
-    options: { active: true },
-  });
-  if (saved) first?.allowed.assign(saved);
-  return merged ?? table;
+  const merge = { source: colocation.dependent, target: clone, table, colocation };
+  return mergeScores(state, { ...merge, factor: 1, options: { active: true } }) ?? table;
 }

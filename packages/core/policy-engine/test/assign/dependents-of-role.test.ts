@@ -59,6 +59,11 @@ test.each([
   },
 );
 
+test('a lack of room does not send the role to a node from which another dependent is banned', () => {
+  const input = database({ roomOnN1: '0', constraints: [location('vip', 'n2', '-INFINITY')] });
+  expect(placement({ ...input, avoidsNeedlessStops: true })).toEqual(['n1', undefined]);
+});
+
 test('no dependent gets an instance promoted that its agent has ruled out', () => {
   const input = database({ ...BANNED, scoreOnN2: '-1' });
   expect(placement({ ...input, avoidsNeedlessStops: true })).toEqual(['n1', undefined]);
