@@ -169,6 +169,20 @@ it('a primary moves without a fault only to a dependent of its clone that names 
   expect(symptomsOf({ ...story, started: 'db#promoted@n3' })).toEqual(['stopped']);
 });
 
+it('a provider moves for a dependent that cannot start beside it, but not for one that lacks room', () => {
+  const storyWith = (room: number) => ({
+    configuration: [
+      `node n1 utilization memory=${room}\nnode n2 utilization memory=2`,
+      ...['store', 'app'].map((id) => primitive(id, 'utilization memory=1')),
+      ...colocatedAfter('app', 'store'),
+    ],
+    nodes: ['n1', 'n2'],
+    before: 'store@n1',
+  });
+  expect(symptomsOf(storyWith(1))).toEqual([]);
+  expect(symptomsOf({ ...storyWith(2), unstartable: 'app@n1' })).toEqual(['down']);
+});
+
 it('a broken agent does not excuse an expired ticket', () => {
   const story = {
     configuration: 'ticket',

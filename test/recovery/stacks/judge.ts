@@ -116,6 +116,10 @@ export class StepJudge {
       !running.has(each) &&
       running.nodesOf(each.id).length > 0;
     const moved = [...this.#before].filter(hasMoved);
+    const hasFollowedInVain = moved.some(
+      (each) => now.chainOf(instance.id).includes(each.id) && now.isDrawnFrom(each),
+    );
+    if (hasFollowedInVain && now.lacksRoomBesideProvider(instance.id)) return false;
     const newcomers = moved.filter(({ id }) => running.has({ id, node: instance.node }));
     return [[], newcomers, moved].some((each) => now.afterReturnOf(each)?.couldHaveStayed(instance));
   }

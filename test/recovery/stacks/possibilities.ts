@@ -131,6 +131,13 @@ export class Possibilities {
     return dependentsOf(id).some((each) => this.isMissing(each.id) && isBarred(each));
   }
 
+  /** Capacity is assigned greedily: a provider is placed first, and others may take the room that is left beside it. */
+  lacksRoomBesideProvider(id: string): boolean {
+    return this.#reach(id, ({ colocated }) => colocated)
+      .filter((each) => each !== id && !this.#service(each).isClone)
+      .some((each) => this.#running.nodesOf(each).some((node) => !this.#hasRoom({ id, node })));
+  }
+
   /** Returns a service and everything that it needs, directly or not. */
   chainOf(id: string): string[] {
     return this.#reach(id, ({ colocated, after }) => [...colocated, ...after]);
@@ -149,9 +156,7 @@ export class Possibilities {
     const site = this.#siteOf(instance.id);
     const companions = [...this.#running].filter(({ id }) => site.includes(id));
     if (companions.some((each) => this.#isPinned(each))) return false;
-    // Capacity is assigned greedily, and a promoted role is placed before all of it is known to be taken.
-    const role = companions.find(({ id }) => id.endsWith(roleOf('')));
-    if (role && !this.#hasRoom({ id: instance.id, node: role.node })) return false;
+    if (this.lacksRoomBesideProvider(instance.id)) return false;
     const arrivals = [...companions.map(({ id }) => ({ id, node: instance.node })), instance];
     const moved = this.#after(arrivals);
     return arrivals.every((each) => moved.#canStart(each));
