@@ -1,13 +1,7 @@
-import { OCF } from '@holdfast/model';
-import { OP_STATUS } from '@holdfast/model';
-import { stateOfExitCode } from '@holdfast/model';
+import { OCF, OP_STATUS, stateOfExitCode } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import { isOwnDatabaseAgent } from '@holdfast/replication';
-import { PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/replication';
-import { type Job } from './resource-slot.ts';
-import { type Recurring } from './resource-slot.ts';
-import { type ResourceSlot } from './resource-slot.ts';
-import { CHANGING } from './resource-slot.ts';
+import { isOwnDatabaseAgent, PROMOTION_DEFERRED_EXIT_CODE } from '@holdfast/replication';
+import { CHANGING, type Job, type Recurring, type ResourceSlot } from './resource-slot.ts';
 
 /** The result that replaces "stopped" while a start that could not be killed may still take effect. */
 const STUCK_START_RESULT = {

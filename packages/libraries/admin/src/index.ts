@@ -138,19 +138,12 @@ export { stopRemarksSince } from './history/stop-remarks.ts';
 export { auditText } from './history/stories/audit-wording.ts';
 export { eventText } from './history/stories/event-text.ts';
 export {
-  type Downtime,
   downtimeOf,
   INCIDENT_EVENTS,
   incidentsIn,
 } from './history/stories/incident-history.ts';
-export { outageTestOf } from './history/stories/incident-outages.ts';
-export {
-  type AgentOutput,
-  type IncidentTimeline,
-  type TimelineLine,
-  timelineOf,
-} from './history/stories/incident-timeline.ts';
-export { isAbout, type Story, type Subject, storiesOf } from './history/stories/stories.ts';
+export { timelineOf } from './history/stories/incident-timeline.ts';
+export { isAbout, type Story, storiesOf } from './history/stories/stories.ts';
 export { collectSupportBundle } from './history/support-bundle.ts';
 export { type DurationLimits, readDuration } from './read-duration.ts';
 export { DisplayReader } from './reading/display-reader.ts';
