@@ -118,7 +118,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
   applyOrderings(state, dependencies);
-  if (dependencies || competing) requestFollowUp(state);
+  if (dependencies || state.avoidsNeedlessStops) requestFollowUp(state);
   scheduleStrayStops(state);
   const decisions = summarise(state);
   createNotifications(state);

@@ -221,3 +221,27 @@ test('two stacked clones leave a node in standby although their only other insta
   standby(cluster, 'n1');
   expect([cluster.where('disk'), cluster.where('web')]).toEqual([['n3'], ['n3']]);
 });
+
+test('the last member of a group returns after a failover of the primary that a broken member has ignored', () => {
+  const members = ['fs', 'app', 'web'].map((id) => monitored(id)).join('\n');
+  const cluster = withBroken(
+    `${replicatedDatabase('')}\n${members}\ngroup shop fs app web\nlocation home shop 100: n3
+order later Mandatory: dbs:promote shop:start`,
+    'n3 app',
+  );
+  cluster.kill('n1', true);
+  cluster.run(25_000);
+  expect([cluster.primaries('db'), cluster.where('web')]).toEqual([['n2'], ['n3']]);
+});
+
+test('a service stays in standby beside a group whose recovery a broken agent blocks', () => {
+  const members = ['disk', 'fs', 'db', 'web'].map((id) => monitored(id)).join('\n');
+  const cluster = withBroken(
+    `${members}\ngroup shop disk fs db\nlocation home shop 100: n1\ncolocation with inf: web shop`,
+    'n1 db',
+  );
+  cluster.crash('n1', 'fs');
+  cluster.run(3000);
+  standby(cluster, 'n1');
+  expect(cluster.where('web')).toEqual(['n1']);
+});

@@ -112,6 +112,8 @@ export class InevitableStops {
     const { dependencies, unstartable } = this.#circumstances;
     const node = workingNode(dependent);
     if (dependency.kind !== 'colocation' || node === undefined || ending.has(provider)) return false;
+    // A provider that cannot be stopped does not leave either.
+    if (this.blocksRecoveryOf(provider)) return true;
     return [...dependencies.closureOf([provider])].every(
       (each) =>
         !this.#ends(each, ending) || (!isDisabled(each) && !unstartable.has(each) && mayRunOn(each, node)),

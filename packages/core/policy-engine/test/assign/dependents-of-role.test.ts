@@ -72,3 +72,12 @@ test('no dependent gets an instance promoted that its agent has ruled out', () =
 test('the scores decide among the nodes on which all dependents can run', () => {
   expect(placement({ ...database({}), avoidsNeedlessStops: true })).toEqual(['n1', 'n1']);
 });
+
+test('a transition that starts an instance and promotes none is followed by another', () => {
+  const recheckOf = (histories: ReturnType<typeof up>) => {
+    const resources = [clone('dbs', primitive('db'), { promotable: 'true' })];
+    const input = cluster({ nodes: [{ name: 'n1', histories }], resources });
+    return computeTransition({ ...input, avoidsNeedlessStops: true }).graph.header['recheck-by'];
+  };
+  expect([recheckOf(allStopped('db')), recheckOf(up('db'))]).toEqual(['2010', undefined]);
+});
