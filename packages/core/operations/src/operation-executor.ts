@@ -372,8 +372,13 @@ export class OperationExecutor {
     this.#makeWay(slot, job);
     const refusal = slot.running ? null : slot.takeReloadRefusal(job);
     if (refusal !== null) this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
-    else if (slot.running) slot.queue.push(job);
+    else if (slot.running) slot.queue.splice(this.#placeInQueue(slot, job), 0, job);
     else this.#start(slot, job, wallMs);
+  }
+
+  /** A recovery does not wait for a backlog of reloads. A job that gives the instance up has them refused instead. */
+  #placeInQueue({ queue }: ResourceSlot, { operation }: Job): number {
+    return GIVING_UP.has(operation) ? queue.length : queue.findLastIndex((each) => !isUnrecorded(each)) + 1;
   }
 
   /** Ends what a job supersedes. */

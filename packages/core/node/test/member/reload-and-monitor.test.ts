@@ -47,3 +47,13 @@ test('a series of requested reloads lets the monitor run', () => {
   cluster.run(2500);
   expect(cluster.logged('operation-failed')).not.toEqual([]);
 });
+
+test('a command of the leader does not wait for a series of requested reloads', () => {
+  const cluster = running();
+  cluster.slow.set('n1 reload web', 500);
+  const resource = { id: 'web', class: 'ocf', provider: 'test', type: 'web' };
+  const reload = { action: 'reload', resource, attributes: {}, timeoutMs: 5000 } as const;
+  for (let count = 0; count < 20; count++) cluster.request('n1', { kind: 'resourceAction', ...reload });
+  cluster.load(web(1), 1500);
+  expect(cluster.takeOperations()).toContain('n1 reload-agent web');
+});
