@@ -232,7 +232,9 @@ export class Possibilities {
     // An instance that has died keeps its share until it can be stopped.
     const unstopped = this.#facts.stuck
       .on(node)
-      .flatMap((stuck) => this.#reach(stuck.id, ({ colocated, after }) => colocated.intersection(after)));
+      .flatMap((stuck) =>
+        this.#reach(stuck.id, ({ colocated, after }) => [...colocated].filter((each) => after.has(each))),
+      );
     const ids = new Set([...this.#running.on(node).map((each) => each.id), ...unstopped, id]);
     const load = [...ids].reduce((sum, each) => sum + this.#service(each).load, 0);
     return this.#service(id).load === 0 || load <= (this.#stack.capacities.get(node) ?? load);

@@ -30,7 +30,7 @@ export function readinessRestrictions(sources: Sources): NodeRestriction[] {
   );
 }
 
-/** Returns the primitives whose starts have lately failed. A forecast looks beyond that, as it does beyond restart waits. */
+/** Returns the primitives whose starts have lately failed. A forecast looks beyond that. */
 export function unprovenResources(sources: ClusterViewOptions): NodeRestriction[] {
   if (!sources.delaysRestarts) return [];
   return [...currentReports(sources)].flatMap(([node, { attributes }]) =>
