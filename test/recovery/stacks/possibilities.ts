@@ -233,10 +233,7 @@ export class Possibilities {
     const unstopped = this.#facts.stuck
       .on(node)
       .flatMap((stuck) =>
-        this.#reach(
-          stuck.id,
-          ({ colocated, after }) => new Set([...colocated].filter((each) => after.has(each))),
-        ),
+        this.#reach(stuck.id, ({ colocated, after }) => [...colocated].filter((each) => after.has(each))),
       );
     const ids = new Set([...this.#running.on(node).map((each) => each.id), ...unstopped, id]);
     const load = [...ids].reduce((sum, each) => sum + this.#service(each).load, 0);
