@@ -47,7 +47,7 @@ export async function buildAgents(dist = join(HERE, 'dist')) {
     outExtension: { '.js': '.mjs' },
     bundle: true,
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     format: 'esm',
     conditions: ['source'],
     // The MongoDB driver is CommonJS, and loads Node's own modules with `require`.

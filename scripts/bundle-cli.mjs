@@ -56,7 +56,7 @@ export async function bundleCli() {
     outExtension: { '.js': '.mjs' },
     bundle: true,
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     format: 'esm',
     conditions: ['source'],
     minifySyntax: true,

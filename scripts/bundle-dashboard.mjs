@@ -43,7 +43,7 @@ export async function bundleDashboard() {
       outdir: BUNDLE,
       outExtension: { '.js': '.mjs' },
       platform: 'node',
-      target: 'node24',
+      target: 'node26',
       format: 'esm',
       plugins: [lazyBuiltins],
     }),

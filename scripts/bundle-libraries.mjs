@@ -17,7 +17,7 @@ for (const name of LIBRARIES) {
     outfile: join(directory, 'index.js'),
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     conditions: ['source'],
     // Errors are distinguished by their class names.

@@ -48,7 +48,7 @@ await Promise.all(
       outfile: file,
       bundle: true,
       platform: 'node',
-      target: 'node24',
+      target: 'node26',
       format: 'esm',
       conditions: ['source'],
       sourcemap: true,

@@ -87,7 +87,7 @@ Version: ${version}
 Architecture: ${architecture}
 Maintainer: The Holdfast project <maintainers@holdfast.invalid>
 Installed-Size: ${kibibytes}
-Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 6)
+Depends: libatomic1, libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 6)
 Recommends: resource-agents, fence-agents-ipmilan | fence-agents-base | fence-agents, ipmitool, iproute2, iputils-arping
 Suggests: logrotate, firewalld
 Section: admin

@@ -11,7 +11,7 @@ import { treeEntries } from './tree-entries.mjs';
 /** @type {Record<string, string>} */
 const ARCHITECTURES = { x64: 'x86_64', arm64: 'aarch64' };
 /** Distributions name the packages of these libraries differently, but all provide their sonames. */
-const LIBRARIES = ['libc.so.6(GLIBC_2.28)', 'libgcc_s.so.1()', 'libstdc++.so.6()'];
+const LIBRARIES = ['libatomic.so.1()', 'libc.so.6(GLIBC_2.28)', 'libgcc_s.so.1()', 'libstdc++.so.6()'];
 /** Directories that Holdfast owns entirely. Elsewhere, files are listed individually. */
 const OWN_DIRECTORIES = ['/usr/lib/holdfast', '/usr/share/doc/holdfast'];
 

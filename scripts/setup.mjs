@@ -1,4 +1,4 @@
-// Installs the dependencies and builds the bundles. Runs on any Node.js from version 20, before anything is installed,
+// Installs the dependencies and builds the bundles. Runs on the host's Node.js, before anything is installed,
 // so it uses only built-in modules. Each step keeps a stamp file and is skipped if its inputs are unchanged.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -123,7 +123,7 @@ function finishInstallation() {
   const binary = join(NODE_PACKAGE, 'bin/node');
   verifyNode(binary, PLATFORM);
   link(binary, PINNED_NODE);
-  // npm 10 deletes this link when it discards the package of the other platform, which has the same command.
+  // npm deletes this link when it discards the package of the other platform, which has the same command.
   link(binary, join(ROOT, 'node_modules/.bin/node'));
   writeFileSync(INSTALL_STAMP, installationWanted());
 }

@@ -15,7 +15,7 @@ jobs:
     needs: tests
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    container: node:24-bookworm
+    container: node:26-bookworm
     environment: release
     steps:
       - uses: actions/checkout@v5

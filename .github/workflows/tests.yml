@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: ${{ inputs.tier && 360 || 90 }}
     # The tests need Debian 12, and create namespaces, control groups and loop devices.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /dev:/dev --volume /tmp
     steps:
       # The upgrade tests build earlier releases from the history.

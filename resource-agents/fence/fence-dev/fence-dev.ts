@@ -76,7 +76,7 @@ export const fenceDev = defineFenceAgent({
     }
     writeFileSync(join(nodeDirectory(context, node), 'power'), 'off\n');
     const endMs = performance.now() + TIMEOUT_MS;
-    for (let empty = 0; empty < EMPTY_SCANS; ) {
+    for (let empty = 0; empty < EMPTY_SCANS;) {
       const living = processesOf(context, node);
       empty = living.size === 0 ? empty + 1 : 0;
       // Send SIGSTOP first, so that no process can fork while the others are being killed.
@@ -169,7 +169,7 @@ function processesOf(context: Context, node: string): Set<number> {
   if (daemon !== undefined) found.add(daemon);
   for (const pid of recordedPids(join(directory, fill(agent_state, node)))) found.add(pid);
   const all = listProcesses();
-  for (let before = -1; before !== found.size; ) {
+  for (let before = -1; before !== found.size;) {
     before = found.size;
     // The children and session members of a node's process belong to that node too.
     for (const each of all) if (found.has(each.parentPid) || found.has(each.sessionId)) found.add(each.pid);

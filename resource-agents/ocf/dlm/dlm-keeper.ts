@@ -92,7 +92,7 @@ async function serveKernel(): Promise<never> {
 }
 
 async function followState(): Promise<never> {
-  for (let isReady = false; ; ) {
+  for (let isReady = false; ;) {
     const view = await post<DlmView>('/v1/dlm/view', { after: controller.version });
     if (!view) controller.reconnected();
     carryOut(view ? controller.observe(view) : []);

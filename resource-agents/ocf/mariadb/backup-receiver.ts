@@ -67,7 +67,7 @@ async function requestBackup(context: Context, primary: SqlClient): Promise<Sock
   try {
     return await acceptPrimary(context, request, async (signal) => {
       await publishRequest(context, request);
-      for (const endMs = performance.now() + CONNECT_WAIT_MS; performance.now() < endMs; ) {
+      for (const endMs = performance.now() + CONNECT_WAIT_MS; performance.now() < endMs;) {
         await sleep(CHECK_MS, undefined, { signal });
         // Give up on a demotion. The primary's monitor cannot serve the request, and the demotion may be waiting for
         // this replica.

@@ -112,7 +112,7 @@ async function stream(context: Context, socket: Socket): Promise<void> {
 /** Throws if the backup blocks the primary, as when the replica stops reading while commits are locked. */
 async function watchLocks(sql: SqlClient, signal: AbortSignal): Promise<never> {
   const startMs = performance.now();
-  for (let freeMs = startMs; performance.now() - startMs < TRANSFER_MS; ) {
+  for (let freeMs = startMs; performance.now() - startMs < TRANSFER_MS;) {
     await sleep(CHECK_MS, undefined, { signal });
     const { blocked } = await sql.query(BLOCKED_SESSIONS).catch(() => ({ blocked: undefined }));
     if (blocked === '0') freeMs = performance.now();

@@ -120,7 +120,7 @@ export function* messagesIn(datagram: Buffer): Generator<Message> {
 
 /** Splits messages or attributes, each of which begins with its length. They keep their padding. @throws Error */
 function* split(list: Buffer, headerBytes: number, lengthBytes: 2 | 4): Generator<Buffer> {
-  for (let at = 0; at < list.length; ) {
+  for (let at = 0; at < list.length;) {
     const length = at + headerBytes <= list.length ? list.readUIntLE(at, lengthBytes) : 0;
     if (length < headerBytes || at + length > list.length) throw malformed();
     yield list.subarray(at, at + aligned(length));

@@ -155,7 +155,7 @@ export async function bringUp(first: Context, need: Repair): Promise<void> {
   const startMs = performance.now();
   let repair = need && REPAIRS[need];
   let wasRebuilt = need === 'renew';
-  for (let failures = 0, postponements = 0; ; ) {
+  for (let failures = 0, postponements = 0; ;) {
     context = reloadedContext(PARAMETERS, context);
     // The server's role cannot be determined while the cluster is unavailable, so retry.
     const view = await readClusterView(context).catch(() => undefined);

@@ -16,7 +16,7 @@ export async function runAddressAgent<P extends Parameters>(
   const run = (action: string, more = {}) =>
     executeAction(agent, { action, environment: { ...process.env, ...more }, log: () => undefined });
   if (mode === REPEAT_ARGUMENT) {
-    for (let left = Number(count); (await run('announce')).code !== EXIT_CODE.notRunning && --left > 0; )
+    for (let left = Number(count); (await run('announce')).code !== EXIT_CODE.notRunning && --left > 0;)
       await sleep(1000);
     process.exit(0);
   }

@@ -58,7 +58,7 @@ async function measure(cluster: HoldfastCluster | PatroniCluster, pooler: PgBoun
   if (cluster instanceof HoldfastCluster) await cluster.manage(pooler);
   const stop = await pooler.startBench();
   const pauses: number[] = [];
-  for (let primary = await ready(); pauses.length < repetitions; ) {
+  for (let primary = await ready(); pauses.length < repetitions;) {
     const sinceMs = Date.now();
     await (cluster instanceof HoldfastCluster
       ? cluster.switchover(primary)

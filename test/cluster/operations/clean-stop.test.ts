@@ -84,7 +84,7 @@ describe('SIGTERM to the daemon on the node that runs the service', () => {
     const pid = String(supervisor.pidOf(member.name));
     const hasOpenedStore = () =>
       existsSync(member.pidFile) && readFileSync(member.pidFile, 'utf8').trim() === pid;
-    for (const endMs = Date.now() + 30_000; !hasOpenedStore() && Date.now() < endMs; ) await pause(2);
+    for (const endMs = Date.now() + 30_000; !hasOpenedStore() && Date.now() < endMs;) await pause(2);
     await stop();
     // The supervisor would restart a daemon that exited with another code.
     await pause(15 * RESTART_MS);

@@ -42,9 +42,11 @@ holdfast cluster stop --all
 wait $daemon`;
 
 test('the arm64 package runs a node and a service under emulation', () => {
-  const needs = 'apt install qemu-user-static libstdc++6-arm64-cross';
+  const needs = 'apt install qemu-user-static libstdc++6-arm64-cross libatomic1-arm64-cross';
   expect(
-    [FORMAT, `${LIBRARIES}/lib/libstdc++.so.6`].filter((path) => !existsSync(path)),
+    [FORMAT, `${LIBRARIES}/lib/libstdc++.so.6`, `${LIBRARIES}/lib/libatomic.so.1`].filter(
+      (path) => !existsSync(path),
+    ),
     needs,
   ).toEqual([]);
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-arm64-'));

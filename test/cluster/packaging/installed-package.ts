@@ -240,7 +240,9 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
       await m3.type(
         "rpm --query --requires --package /mnt/shared/holdfast.rpm | grep -v '^rpmlib\\|^/bin/sh\\|^config'",
       ),
-    ).toBe('libc.so.6(GLIBC_2.28)(64bit)\nlibgcc_s.so.1()(64bit)\nlibstdc++.so.6()(64bit)\n');
+    ).toBe(
+      'libatomic.so.1()(64bit)\nlibc.so.6(GLIBC_2.28)(64bit)\nlibgcc_s.so.1()(64bit)\nlibstdc++.so.6()(64bit)\n',
+    );
     await m3.type('apt-get --yes purge holdfast');
     await m3.type('rpm --install --nodeps /mnt/shared/holdfast.rpm');
     expect(await m3.type(`${joinLine} --node m6`)).toContain('m6 joined cluster shop');

@@ -46,7 +46,7 @@ else {
 `;
 const TYPES = {
   module: 'nodenext',
-  target: 'es2023',
+  target: 'es2025',
   strict: true,
   noUncheckedIndexedAccess: true,
   types: ['node'],

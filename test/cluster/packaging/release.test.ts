@@ -39,7 +39,7 @@ const [KEY, APT, DNF, ARCHIVE] = [
  */
 const RPM_ROOT = `set -e; rm -rf /root/rpm-root; mkdir -p /etc/yum.repos.d
 printf '%s\\n' 'Name: base' 'Version: 1' 'Release: 1' 'Summary: base' 'License: MIT' 'BuildArch: noarch' \
-  'Provides: /bin/sh libc.so.6(GLIBC_2.28)(64bit) libgcc_s.so.1()(64bit) libstdc++.so.6()(64bit)' %description %files > base.spec
+  'Provides: /bin/sh libatomic.so.1()(64bit) libc.so.6(GLIBC_2.28)(64bit) libgcc_s.so.1()(64bit) libstdc++.so.6()(64bit)' %description %files > base.spec
 rpmbuild -bb --quiet --define '__os_install_post %{nil}' base.spec
 rpm --root /root/rpm-root --install rpmbuild/RPMS/noarch/base-1-1.noarch.rpm
 dnf() { command dnf -y --installroot=/root/rpm-root --releasever=1 --setopt=tsflags=noscripts --setopt=retries=1 "$@"; }

@@ -17,7 +17,7 @@ const cases = CASE_DIRECTORIES.flatMap((directory) => listCases(directory) ?? []
 function completedActions({ synapses }: ActionGraph, fencingWorks: boolean): readonly string[] {
   const open = new Set(synapses.filter(({ action }) => fencingWorks || action.operation !== 'stonith'));
   const done = new Map<number, string>();
-  for (let before = -1; before !== done.size; ) {
+  for (let before = -1; before !== done.size;) {
     before = done.size;
     for (const synapse of open) {
       if (!synapse.inputs.every((input) => done.has(input))) continue;

@@ -18,7 +18,7 @@ import {
 } from '@holdfast/model';
 import { runProgram } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test, vi } from 'vitest';
 import { formatBrief } from '../../../packages/libraries/admin/src/status/format-brief.ts';
 import { formatStatus } from '../../../packages/libraries/admin/src/status/format-status.ts';
@@ -182,7 +182,7 @@ async function restored(cluster: TextCluster, version: number): Promise<Configur
 
 test('any text in any field is refused with a reason, or leaves every store and output readable', async () => {
   const cluster = new TextCluster(BASE, folder);
-  const texts = [...EVERY_PIECE, ...fc.sample(oddText, { seed: SEED, numRuns: 2 })];
+  const texts = [...EVERY_PIECE, ...(await fc.sample(oddText, { seed: SEED, numRuns: 2 }))];
   const documents: string[] = [];
   cluster.fenceWorks = false;
   for (const text of texts) {

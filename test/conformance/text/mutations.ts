@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { oddText } from './odd-text.ts';
 
 /** Values at the limits of number types, and names that every object inherits. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Characters and words that have a meaning in some format, or that some format cannot represent. */
 const PIECES = [

@@ -10,7 +10,7 @@ import { arpRequest, arpSender } from '@holdfast/executor/host';
 import { decodeText, parseAgentMetadata, parseCib, readConfiguration } from '@holdfast/formats';
 import { importKeepalived } from '@holdfast/importers';
 import * as model from '@holdfast/model';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DatagramOpener, DatagramSealer } from '../../../packages/adapters/transport/src/datagram-cipher.ts';
 import { readConditions } from '../../../packages/compat/crmsh-pcs/src/pcs/pcs-rule.ts';
@@ -233,21 +233,24 @@ function isRefusal(error: unknown, refusal: Refusal): boolean {
 const CALL = new Script('run()');
 const context = createContext();
 
-test.each(Object.entries(TARGETS))('a parser of %s gives a result or its documented error', (_, target) => {
-  for (const run of target.valid) expect(run).not.toThrow();
-  const property = fc.property(target.mutated, ({ input, run }) => {
-    const peakKib = process.resourceUsage().maxRSS;
-    try {
-      CALL.runInContext(Object.assign(context, { run }), { timeout: TIME_LIMIT_MS });
-    } catch (error) {
-      if (!target.refusals.some((each) => isRefusal(error, each)))
-        throw new Error(`${inspect(error)}\nfor ${JSON.stringify(input).slice(0, 1000)}`);
-    }
-    expect(process.resourceUsage().maxRSS - peakKib).toBeLessThan(MEMORY_LIMIT_KIB);
-  });
-  // Shrinking would wait for the time limit again at each step.
-  fc.assert(property, { seed: SEED, numRuns: RUNS, endOnFailure: true });
-});
+test.each(Object.entries(TARGETS))(
+  'a parser of %s gives a result or its documented error',
+  async (_, target) => {
+    for (const run of target.valid) expect(run).not.toThrow();
+    const property = fc.property(target.mutated, ({ input, run }) => {
+      const peakKib = process.resourceUsage().maxRSS;
+      try {
+        CALL.runInContext(Object.assign(context, { run }), { timeout: TIME_LIMIT_MS });
+      } catch (error) {
+        if (!target.refusals.some((each) => isRefusal(error, each)))
+          throw new Error(`${inspect(error)}\nfor ${JSON.stringify(input).slice(0, 1000)}`);
+      }
+      expect(process.resourceUsage().maxRSS - peakKib).toBeLessThan(MEMORY_LIMIT_KIB);
+    });
+    // Shrinking would wait for the time limit again at each step.
+    await fc.assert(property, { seed: SEED, numRuns: RUNS, endOnFailure: true });
+  },
+);
 
 test('the conntrack sample holds a flow, so that its mutations reach every field', () => {
   expect(flowsIn(CONNTRACK)).toEqual([

@@ -3,7 +3,7 @@ import * as model from '@holdfast/model';
 import { poolStateFromText } from '@holdfast/pool';
 import * as replication from '@holdfast/replication';
 import { formatLine, readLines } from '@holdfast/store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IncidentLedger, parseLedger } from '../../../packages/core/health/src/incidents/incident-ledger.ts';
 import { formatDatabase } from '../../../packages/libraries/admin/src/database/format-database-status.ts';
@@ -45,8 +45,8 @@ function retyped(valid: object): fc.Arbitrary<string> {
   });
 }
 
-function fuzz(texts: fc.Arbitrary<string>, use: (text: string) => unknown): void {
-  fc.assert(
+async function fuzz(texts: fc.Arbitrary<string>, use: (text: string) => unknown): Promise<void> {
+  await fc.assert(
     fc.property(texts, (text) => void use(text)),
     RUNS,
   );
@@ -80,8 +80,8 @@ function useDatabase(recordText: string, replicaText: string): void {
     });
 }
 
-test('a damaged replication record is unknown or usable', () => {
-  fuzz(damaged(RECORD), (text) => useDatabase(text, report('replica')));
+test('a damaged replication record is unknown or usable', async () => {
+  await fuzz(damaged(RECORD), (text) => useDatabase(text, report('replica')));
 });
 
 test.each(['since=wal/9', 'since=constructor/9/', 'promotion-1=n1,1,0,/kept%2', 'promotion-1=n1'])(
@@ -92,18 +92,18 @@ test.each(['since=wal/9', 'since=constructor/9/', 'promotion-1=n1,1,0,/kept%2', 
   },
 );
 
-test('a damaged report is unknown or usable', () => {
-  fuzz(fc.oneof(damaged(report('replica')), damaged(SET_REPORT)), (text) => useDatabase(RECORD, text));
+test('a damaged report is unknown or usable', async () => {
+  await fuzz(fc.oneof(damaged(report('replica')), damaged(SET_REPORT)), (text) => useDatabase(RECORD, text));
 });
 
-test('an agent can report any text', () => {
-  fuzz(oddText, (trouble) => {
+test('an agent can report any text', async () => {
+  await fuzz(oddText, (trouble) => {
     const text = replication.replicaReportToText({ node: 'n1', role: 'replica', atMs: 1, trouble });
     expect(replication.replicaReportFromText('n1', text)?.trouble).toBe(trouble.toWellFormed());
   });
 });
 
-test('a damaged pool state is unknown or can be displayed', () => {
+test('a damaged pool state is unknown or can be displayed', async () => {
   const server = {
     name: 'a',
     place: 'b:1',
@@ -115,7 +115,7 @@ test('a damaged pool state is unknown or can be displayed', () => {
   } as const;
   const pool = { service: 'c:1', backend: 'ipvs', servers: [server] };
   const json = retyped(pool).map((text) => encodeURIComponent(text));
-  fuzz(fc.oneof(json, damaged(encodeCompactPoolState(pool))), (text) => {
+  await fuzz(fc.oneof(json, damaged(encodeCompactPoolState(pool))), (text) => {
     const state = poolStateFromText(text);
     if (state)
       expect(formatPool({ id: 'p', node: 'n1', ...state }, NOW_MS, PLAIN).join()).not.toContain('undefined');
@@ -127,8 +127,8 @@ const DRBD_EVENTS =
   'role:Secondary\nexists device name:r0 volume:0 disk:UpToDate\nexists peer-device name:r0 peer-node-id:1 ' +
   'volume:0 replication:Established peer-disk:UpToDate\nexists -\n';
 
-test('damaged output of DRBD is read without an exception', () => {
-  fuzz(damaged(DRBD_EVENTS), (text) => [
+test('damaged output of DRBD is read without an exception', async () => {
+  await fuzz(damaged(DRBD_EVENTS), (text) => [
     replication.readDrbdEvents(text),
     replication.drbdStateFromText(text),
   ]);
@@ -138,8 +138,8 @@ function withOption(set: string, name: string, value: string): model.Configurati
   return { ...model.EMPTY_CONFIGURATION, options: [{ id: set, rules: [], pairs: [{ name, value }] }] };
 }
 
-test('a damaged time is ignored or valid', () => {
-  fuzz(damaged('2030-01-02T03:04:05Z'), (text) => {
+test('a damaged time is ignored or valid', async () => {
+  await fuzz(damaged('2030-01-02T03:04:05Z'), (text) => {
     const times = model
       .maintenanceTimers(withOption('o', model.MAINTENANCE_UNTIL, text))
       .map(({ untilMs }) => untilMs);
@@ -148,7 +148,7 @@ test('a damaged time is ignored or valid', () => {
   });
 });
 
-test('a damaged record of a drill is ignored or complete', () => {
+test('a damaged record of a drill is ignored or complete', async () => {
   const wish = { resource: 'r', kind: 'move', probe: 'monitor', by: { user: 'u', host: 'h', command: 'c' } };
   const homes = [{ resource: 'r', node: 'n1' }];
   const drill = {
@@ -161,14 +161,14 @@ test('a damaged record of a drill is ignored or complete', () => {
     homes,
     targets: ['n2'],
   };
-  fuzz(retyped(drill), (text) => {
+  await fuzz(retyped(drill), (text) => {
     const { running } = drillRecords(withOption(model.DRILLS_SET, model.RUNNING_DRILL, text));
     const names = running
       ? [running.by.user, ...running.targets, ...running.homes.map(({ node }) => node)]
       : [];
     for (const name of names) expect(name).toBeTypeOf('string');
   });
-  fc.assert(
+  await fc.assert(
     fc.property(retyped({ ...wish, when: '0 3 * * 0', zone: 'UTC', handledMs: 1 }), (text) => {
       const { calendar } = drillRecords(
         withOption(model.DRILLS_SET, `${model.DRILL_CALENDAR_PREFIX}r`, text),
@@ -179,7 +179,7 @@ test('a damaged record of a drill is ignored or complete', () => {
   );
 });
 
-test('a damaged file of incidents is refused or usable', () => {
+test('a damaged file of incidents is refused or usable', async () => {
   const incident = {
     id: 'i',
     code: 'NO_QUORUM',
@@ -190,7 +190,7 @@ test('a damaged file of incidents is refused or usable', () => {
     sinceMs: 1,
   };
   const entries = [{ incident, keys: ['k'], released: [], progress: { hook: 1 } }];
-  fuzz(retyped({ entries, finished: [['j', 2]] }), (text) => {
+  await fuzz(retyped({ entries, finished: [['j', 2]] }), (text) => {
     const ledger = new IncidentLedger();
     const data = parseLedger(JSON.parse(text || 'null'));
     if (data) ledger.merge(data);
@@ -198,17 +198,17 @@ test('a damaged file of incidents is refused or usable', () => {
   });
 });
 
-test('a journal returns every line that it has written, and no damaged one', () => {
+test('a journal returns every line that it has written, and no damaged one', async () => {
   const lineOf = (text: string) => ({ kind: 'c', atMs: 5, id: '1>2', text: JSON.stringify(text) });
-  fuzz(oddText, (text) => {
+  await fuzz(oddText, (text) => {
     expect(readLines(Buffer.from(formatLine(lineOf(text))).toString())).toEqual([lineOf(text)]);
   });
-  fuzz(damaged(formatLine(lineOf('one two'))), (text) => {
+  await fuzz(damaged(formatLine(lineOf('one two'))), (text) => {
     for (const line of readLines(text)) expect(line).toEqual(lineOf('one two'));
   });
 });
 
-test('a line of a value is not taken for a command of a crmsh script', () => {
+test('a line of a value is not taken for a command of a crmsh script', async () => {
   const description = 'a\nend\ncd /\u2028commit\u2028z';
   const { resources } = readConfiguration(
     `configure\nprimitive p Dummy description="${description}"\n commit\n`,

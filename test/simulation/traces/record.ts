@@ -50,7 +50,7 @@ export class Coverage {
 
 function rangesOf(hasRun: Uint8Array): Reached[string] {
   const ranges: Reached[string] = [];
-  for (let start = hasRun.indexOf(1); start >= 0; ) {
+  for (let start = hasRun.indexOf(1); start >= 0;) {
     const end = hasRun.indexOf(0, start);
     ranges.push([start, end < 0 ? hasRun.length : end]);
     start = end < 0 ? -1 : hasRun.indexOf(1, end);

@@ -7,7 +7,7 @@ export async function makeDurableDirectory(path: string): Promise<void> {
   const first = await mkdir(path, { recursive: true, mode: 0o700 });
   if (first === undefined) return;
   const top = dirname(resolve(first));
-  for (let directory = resolve(path); directory !== top; ) {
+  for (let directory = resolve(path); directory !== top;) {
     directory = dirname(directory);
     await syncDirectory(directory);
   }

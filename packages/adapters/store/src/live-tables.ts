@@ -22,7 +22,7 @@ export function liveTables(manifest: Buffer): Set<number> {
 
 function* logRecords(log: Buffer): Generator<Buffer> {
   let parts: Buffer[] = [];
-  for (let at = 0; at + HEADER_BYTES <= log.length; ) {
+  for (let at = 0; at + HEADER_BYTES <= log.length;) {
     const leftInBlock = BLOCK_BYTES - (at % BLOCK_BYTES);
     if (leftInBlock < HEADER_BYTES) {
       at += leftInBlock;

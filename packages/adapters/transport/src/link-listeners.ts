@@ -88,6 +88,6 @@ export class LinkListeners {
 
 /** Recovers the system error code, which libp2p preserves only in the message. */
 function systemError(error: Error): NodeJS.ErrnoException {
-  const match = /listen (E[A-Z]+): .*/.exec(error.message);
-  return match ? Object.assign(new Error(match[0]), { code: match[1] }) : error;
+  const [message, code] = /listen (E[A-Z]+): .*/.exec(error.message) ?? [];
+  return code ? Object.assign(new Error(message), { code }) : error;
 }

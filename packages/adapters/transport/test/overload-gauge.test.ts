@@ -19,7 +19,7 @@ test('a process is overloaded only while it needs a CPU for much of the time, an
 test('a thread that computes without a pause is overloaded', () => {
   const gauge = new OverloadGauge();
   gauge.sample();
-  for (const endMs = performance.now() + 500; performance.now() < endMs; );
+  for (const endMs = performance.now() + 500; performance.now() < endMs;);
   gauge.sample();
   expect(gauge.isOverloaded).toBe(true);
 });

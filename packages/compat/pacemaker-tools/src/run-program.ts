@@ -38,11 +38,7 @@ import { type GivenOptions, lastOf, type OptionRule, readOptions } from './read-
  * is not required. An object names the `holdfast` command that replaces the call.
  */
 export type Answerer =
-  | 'any'
-  | 'cli'
-  | 'daemon'
-  | 'daemon-if-local'
-  | { readonly id: string; readonly argv: readonly string[] };
+  'any' | 'cli' | 'daemon' | 'daemon-if-local' | { readonly id: string; readonly argv: readonly string[] };
 
 /** Options that ask about installed agents instead of a cluster. */
 export const AGENT_QUESTIONS = {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   bootstrapState,
@@ -58,7 +58,7 @@ describe('consensus message validation', () => {
     expect(isConsensusMessage({ ...part, text: 'x'.repeat(256 * 1024 + 1) })).toBe(false);
   });
 
-  it('accepts no message that crashes a member (S13)', () => {
+  it('accepts no message that crashes a member (S13)', async () => {
     // A real message with one field replaced by junk must be either rejected or harmless.
     const junk = fc.oneof(
       fc.constant(undefined),
@@ -67,7 +67,7 @@ describe('consensus message validation', () => {
       fc.constant(-1),
       fc.constant(NaN),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...messages), fc.nat(), junk, (message, at, value) => {
         const names = Object.keys(message).filter((name) => name !== 'type');
         const name = names[at % names.length] ?? '';

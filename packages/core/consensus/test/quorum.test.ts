@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   countVoters,
@@ -23,8 +23,8 @@ const votersAndTwoSets = voters.chain((list) => {
 });
 
 describe('quorum', () => {
-  it('any two majorities intersect (rule 2)', () => {
-    fc.assert(
+  it('any two majorities intersect (rule 2)', async () => {
+    await fc.assert(
       fc.property(votersAndTwoSets, ([list, one, other]) => {
         fc.pre(isMajority(list, (name) => one.has(name)) && isMajority(list, (name) => other.has(name)));
         expect([...one].some((name) => other.has(name))).toBe(true);
@@ -32,8 +32,8 @@ describe('quorum', () => {
     );
   });
 
-  it('majorities of two voter lists that differ by one vote intersect (rule 4)', () => {
-    fc.assert(
+  it('majorities of two voter lists that differ by one vote intersect (rule 4)', async () => {
+    await fc.assert(
       fc.property(votersAndTwoSets, fc.boolean(), ([list, one, other], joins) => {
         const larger = [...list, voter('new')];
         const inOther = (name: string) => other.has(name) || (name === 'new' && joins);
@@ -43,8 +43,8 @@ describe('quorum', () => {
     );
   });
 
-  it('either a set is a majority, or its complement is, or it is exactly half', () => {
-    fc.assert(
+  it('either a set is a majority, or its complement is, or it is exactly half', async () => {
+    await fc.assert(
       fc.property(votersAndTwoSets, ([list, set]) => {
         const inside = isMajority(list, (name) => set.has(name));
         const outside = isMajority(list, (name) => !set.has(name));
@@ -54,8 +54,8 @@ describe('quorum', () => {
     );
   });
 
-  it('tallies an election as won, lost or pending', () => {
-    fc.assert(
+  it('tallies an election as won, lost or pending', async () => {
+    await fc.assert(
       fc.property(votersAndTwoSets, ([list, yes, answered]) => {
         const vote = (name: string) => (yes.has(name) ? true : answered.has(name) ? false : undefined);
         const needed = majoritySize(list);
@@ -67,8 +67,8 @@ describe('quorum', () => {
     );
   });
 
-  it('finds the highest value that a majority has reached', () => {
-    fc.assert(
+  it('finds the highest value that a majority has reached', async () => {
+    await fc.assert(
       fc.property(
         voters,
         fc.array(fc.integer({ min: 0, max: 20 }), { minLength: 9, maxLength: 9 }),

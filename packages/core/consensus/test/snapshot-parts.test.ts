@@ -27,7 +27,7 @@ class Receiver {
 
   take(message: Message): number | 'installed' {
     this.core.receive('a', message, 10);
-    for (let next = 0; ; ) {
+    for (let next = 0; ;) {
       const outputs: Outputs = this.core.takeOutputs();
       for (const { message: reply } of outputs.messages) {
         if (reply.type === 'snapshot-part-reply') next = reply.next;

@@ -133,7 +133,7 @@ export class PosixLocks {
     const before = entriesIn(file);
     change(file);
     // A grant may turn its owner's write lock into a read lock, and so unblock an earlier request.
-    for (let hasGranted = true; hasGranted; ) {
+    for (let hasGranted = true; hasGranted;) {
       hasGranted = false;
       for (const waiter of file.waiters) {
         if (waiter.blocker && file.locks.has(waiter.blocker)) continue;

@@ -27,7 +27,7 @@ class Cluster {
   /** Runs these controllers until they are idle, applying every batch twice. Returns their actions in order. */
   settle(nodes = [...this.controllers.keys()]): string[] {
     const actions: string[] = [];
-    for (let before = -1; before !== this.index; ) {
+    for (let before = -1; before !== this.index;) {
       before = this.index;
       for (const node of nodes) {
         const controller = this.controllers.get(node)!;

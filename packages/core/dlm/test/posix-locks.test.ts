@@ -1,5 +1,5 @@
 import type { PosixLockOutcome, PosixLockRequest } from '@holdfast/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MAX_POSIX_LOCKS, PosixLocks } from '../src/posix-locks.ts';
 import { lockRequest } from './lock-request.ts';
@@ -16,7 +16,7 @@ function table() {
   return { locks, outcomes, apply };
 }
 
-test('agrees with a byte-by-byte model of fcntl(2), also across snapshots', () => {
+test('agrees with a byte-by-byte model of fcntl(2), also across snapshots', async () => {
   const BYTES = 8;
   const offset = fc.nat(BYTES - 1);
   const step = fc.record({
@@ -52,7 +52,7 @@ test('agrees with a byte-by-byte model of fcntl(2), also across snapshots', () =
       expect(locks.toSnapshot()).toHaveLength(runs.length);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 test('a test names the conflicting lock, with offsets beyond 2^53', () => {

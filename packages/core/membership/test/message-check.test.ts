@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isMembershipMessage, Membership, type Message } from '../src/index.ts';
 
@@ -23,9 +23,9 @@ describe('membership message validation', () => {
     }
   });
 
-  it('accepts no message that crashes a node (S13)', () => {
+  it('accepts no message that crashes a node (S13)', async () => {
     const junk = fc.oneof(fc.constant(undefined), fc.jsonValue(), fc.integer(), fc.constant(Number.NaN));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...real), fc.nat(), junk, (message, at, value) => {
         const names = Object.keys(message).filter((name) => name !== 'type');
         const changed: unknown = { ...message, [names[at % names.length] ?? '']: value };

@@ -26,6 +26,6 @@ test('a node that is late probes a suspected peer once per interval', () => {
   expect(member.ownHealth).toBe('late');
   let nowMs = 500;
   while (member.stateOf('b') !== 'suspected') member.tick(++nowMs);
-  for (const endMs = nowMs + 399; nowMs < endMs; ) member.tick(++nowMs);
+  for (const endMs = nowMs + 399; nowMs < endMs;) member.tick(++nowMs);
   expect(sent(member, 'probe')).toBe(2);
 });

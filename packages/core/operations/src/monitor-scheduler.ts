@@ -70,7 +70,7 @@ export class MonitorScheduler {
       return;
     }
     let low = 0;
-    for (let high = this.#agenda.length; low < high; ) {
+    for (let high = this.#agenda.length; low < high;) {
       const middle = (low + high) >> 1;
       if (this.#agenda[middle]!.dueMs > dueMs) low = middle + 1;
       else high = middle;

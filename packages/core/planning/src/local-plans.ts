@@ -237,7 +237,7 @@ function firstActions({ synapses }: ActionGraph): GraphAction[] {
   const done = new Set<number>();
   const ready = () =>
     synapses.filter(({ inputs }) => inputs.every((id) => done.has(id))).map(({ action }) => action);
-  for (let before = -1; before !== done.size; ) {
+  for (let before = -1; before !== done.size;) {
     before = done.size;
     for (const { kind, id } of ready()) if (kind === 'pseudo') done.add(id);
   }

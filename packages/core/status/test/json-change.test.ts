@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { applyChange, changeBetween } from '../src/json-change.ts';
 
@@ -17,7 +17,7 @@ const { value } = fc.letrec((tie) => ({
   ),
 }));
 
-test('a change that was sent as JSON turns any value into any other, and leaves the first as it was', () => {
+test('a change that was sent as JSON turns any value into any other, and leaves the first as it was', async () => {
   const property = fc.property(value, value, (first, after) => {
     const before = overJson(first);
     const change = changeBetween(before, after);
@@ -26,7 +26,7 @@ test('a change that was sent as JSON turns any value into any other, and leaves 
     expect(change === undefined).toBe(sorted(before) === sorted(after));
     expect(sorted(before)).toBe(sorted(first));
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
 test('the size of a change does not depend on the elements that stay the same', () => {

@@ -1,5 +1,5 @@
 import type { StatusReport, WholeStatus } from '@holdfast/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { StatusReceiver, StatusSender, type StatusUpdate } from '../src/status-stream.ts';
 
@@ -31,7 +31,7 @@ const step = fc.record({
   choice: fc.nat(255),
 });
 
-test('a receiver accepts only published reports, in order and with their age, whatever the network does', () => {
+test('a receiver accepts only published reports, in order and with their age, whatever the network does', async () => {
   const property = fc.property(fc.array(step, { minLength: 20, maxLength: 120, size: 'max' }), (steps) => {
     let sender = new StatusSender(1, 'life');
     const published: StatusReport[] = [];
@@ -73,7 +73,7 @@ test('a receiver accepts only published reports, in order and with their age, wh
     if (receiver.isBehind(last.message)) receiver.receiveWhole(sender.whole());
     expect(accepted).toBe(last.index);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test('a part of a report that the leader modifies in place is published again', () => {

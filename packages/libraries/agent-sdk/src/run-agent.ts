@@ -44,7 +44,7 @@ async function receiveAction(): Promise<void> {
 /** Writes to stdout synchronously, because `process.exit` would discard buffered output. */
 function writeAll(text: string): void {
   const bytes = Buffer.from(text);
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     try {
       done += writeSync(1, bytes, done);
     } catch (error) {

@@ -1,11 +1,5 @@
 export type RequiredRole =
-  | 'running'
-  | 'primary'
-  | 'replica'
-  | 'any'
-  | 'synchronous'
-  | 'primary-or-synchronous'
-  | 'asynchronous';
+  'running' | 'primary' | 'replica' | 'any' | 'synchronous' | 'primary-or-synchronous' | 'asynchronous';
 
 /** Paths of Patroni's API that have no equivalent, with the reason. */
 const UNSUPPORTED_PATHS: Readonly<Record<string, string>> = {

@@ -126,7 +126,7 @@ const KILL_MS = 5000;
 export function killNodes(members: readonly DevNode[]): void {
   const markers = members.map((member) => member.marker);
   const untilMs = performance.now() + KILL_MS;
-  for (let empty = 0; empty < EMPTY_SCANS && performance.now() < untilMs; ) {
+  for (let empty = 0; empty < EMPTY_SCANS && performance.now() < untilMs;) {
     const living = listMarkedProcesses(markers).filter(({ pid }) => pid !== process.pid);
     for (const { pid } of living) signalProcess(pid, 'SIGKILL');
     empty = living.length === 0 ? empty + 1 : 0;

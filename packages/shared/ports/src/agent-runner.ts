@@ -54,13 +54,7 @@ export type ReadOnlyRun = Omit<AgentRun, 'runId' | 'operation' | 'intervalMs'> &
  * - `inUse`: the action is for a new resource, and this one exists.
  */
 export type ActionRefusal =
-  | 'noLease'
-  | 'notRunning'
-  | 'active'
-  | 'busy'
-  | 'notGranted'
-  | 'ownedElsewhere'
-  | 'inUse';
+  'noLease' | 'notRunning' | 'active' | 'busy' | 'notGranted' | 'ownedElsewhere' | 'inUse';
 
 /** The response to a `resourceAction` request. */
 export type ActionOutcome = AgentResult | { readonly refusal: ActionRefusal };

@@ -21,13 +21,7 @@ export interface PlannedStep {
 
 /** The kind of event that calls for a transition. `request`: an operator's command that changes no configuration. */
 export type CauseType =
-  | 'configuration'
-  | 'request'
-  | 'attribute'
-  | 'timer'
-  | 'operation'
-  | 'membership'
-  | 'other';
+  'configuration' | 'request' | 'attribute' | 'timer' | 'operation' | 'membership' | 'other';
 
 /**
  * The fields of each cluster event, by event name. The history and alerts are built from these events, so code that

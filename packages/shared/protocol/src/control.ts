@@ -260,8 +260,7 @@ export interface MemberVoteAnswer {
 
 /** The response to an ApiRequest. */
 export type ApiResponse =
-  | { readonly ok: true; readonly value: unknown }
-  | { readonly ok: false; readonly error: ApiError };
+  { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly error: ApiError };
 
 /** A catalogue error with its message templates filled in. */
 export interface ApiError {

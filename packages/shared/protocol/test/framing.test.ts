@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeFrame, FRAME_HEADER_BYTES, FrameDecoder, frameHeader } from '../src/index.ts';
 
 fc.configureGlobal({ seed: 20_261_226 });
 
 describe('frames', () => {
-  test('are decoded unchanged, however the byte stream is split', () => {
+  test('are decoded unchanged, however the byte stream is split', async () => {
     const payloads = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
     const cuts = fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(payloads, cuts, (sent, sizes) => {
         const bytes = Buffer.concat(sent.map((payload) => encodeFrame(payload)));
         const decoder = new FrameDecoder();

@@ -12,7 +12,7 @@ import {
   replicationRecordFromText,
   replicationRecordToText,
 } from '@holdfast/replication';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 fc.configureGlobal({ seed: 20_261_229, numRuns: 3000 });
@@ -70,8 +70,8 @@ function recordOf(since: DataPosition, among: readonly string[]): ReplicationRec
 const product = fc.constantFrom(...Object.values(PRODUCTS));
 const kinds = fc.array(fc.constantFrom(...KINDS), { minLength: 3, maxLength: 3 });
 
-test('with a record, the choice is the complete data or a refusal that names a node', () => {
-  fc.assert(
+test('with a record, the choice is the complete data or a refusal that names a node', async () => {
+  await fc.assert(
     fc.property(product, kinds, fc.subarray(['n2', 'n3']), (data, drawn, among) => {
       const reports = reportsOf(data, drawn);
       const choice = chooseCopy({
@@ -87,8 +87,8 @@ test('with a record, the choice is the complete data or a refusal that names a n
   );
 });
 
-test('the first promotion waits for every node, and discards no data', () => {
-  fc.assert(
+test('the first promotion waits for every node, and discards no data', async () => {
+  await fc.assert(
     fc.property(product, kinds, fc.boolean(), (data, drawn, acceptsLoss) => {
       const reports = reportsOf(data, drawn);
       const choice = chooseCopy({ record: undefined, reports, expected: NODES, acceptsLoss });

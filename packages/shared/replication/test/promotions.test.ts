@@ -11,7 +11,7 @@ import {
   type SynchronousMode,
   wantedAcknowledgement,
 } from '@holdfast/replication';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 fc.configureGlobal({ seed: 20_261_223 });
@@ -193,8 +193,8 @@ test.each([
   { mode: 'strict', since: 'noted' },
 ] as const)(
   'interrupted promotions lose no acknowledged commit and leave a promotable replica: $mode, history $since',
-  ({ mode, since }) => {
-    fc.assert(
+  async ({ mode, since }) => {
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 60, size: 'max' }), (events) => {
         const world = new SimulatedReplicas(mode, since);
         for (const each of events) {

@@ -18,7 +18,7 @@ import {
   replicationRecordToText,
   wantedAcknowledgement,
 } from '@holdfast/replication';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 
 fc.configureGlobal({ seed: 20_261_223 });
@@ -243,9 +243,9 @@ const event = fc.oneof(
   { weight: 3, arbitrary: fc.record({ kind: fc.constant('change' as const), wanted: demand }) },
 );
 
-test('the chosen replica has every acknowledged commit, whenever the primary is lost', () => {
+test('the chosen replica has every acknowledged commit, whenever the primary is lost', async () => {
   let chosenOnes = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(event, { maxLength: 80, size: 'max' }),
       fc.subarray(NODES.slice(1)),
@@ -270,10 +270,10 @@ test('the chosen replica has every acknowledged commit, whenever the primary is 
   expect(chosenOnes).toBeGreaterThan(200);
 });
 
-test('all nodes with the same reports choose the same replica at the first attempt', () => {
+test('all nodes with the same reports choose the same replica at the first attempt', async () => {
   const ends = fc.array(fc.nat(3), { minLength: 1, maxLength: 5 });
-  fc.assert(
-    fc.property(ends, fc.infiniteStream(fc.nat(10)), (positions, order) => {
+  await fc.assert(
+    fc.property(ends, fc.iterator(fc.nat(10), { minLength: Infinity }), (positions, order) => {
       const reports = positions.map(
         (at, index): CopyReport => ({
           node: `n${index}`,

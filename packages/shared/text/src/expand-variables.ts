@@ -7,7 +7,7 @@ export function expandVariables(
   variables: Readonly<Record<string, string | undefined>>,
 ): string {
   let result = '';
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const open = /^\$\{(\w+)(:-|\})/.exec(text.slice(at));
     if (open === null) {
       result += text[at++];

@@ -58,7 +58,7 @@ const longRollback: Cell = async ({ cluster, primary, log }) => {
     `create table app.bulk (${COLUMNS.map((name) => `${name} double, key (${name})`)})`,
   );
   cluster.stopWriters();
-  for (let loadMs = FIRST_LOAD_MS, rollbackMs = 0; rollbackMs < LASTING_MS; ) {
+  for (let loadMs = FIRST_LOAD_MS, rollbackMs = 0; rollbackMs < LASTING_MS;) {
     const session = primary.spawnInteractive(...cluster.database.client(), '-e', BULK_LOAD);
     await pause(loadMs);
     await cluster.query(primary, `kill query ${await findLoad()}`);

@@ -8,7 +8,7 @@ export function withDependents(
 ): ReadonlySet<string> {
   const { resources, constraints } = configuration;
   const found = new Set(first);
-  for (let size = -1; size !== found.size; ) {
+  for (let size = -1; size !== found.size;) {
     size = found.size;
     for (const constraint of constraints) {
       if (constraint.kind === 'colocation') {

@@ -15,9 +15,9 @@ export function shrink(
   mayFail: (smaller: readonly ClusterInformation[]) => readonly boolean[] = (all) => all.map(() => true),
 ): ClusterInformation {
   let current = cluster;
-  for (let improved = true; improved; ) {
+  for (let improved = true; improved;) {
     improved = false;
-    for (let kept = 0; ; ) {
+    for (let kept = 0; ;) {
       const candidates = [...smallerClusters(current)].slice(kept, kept + BATCH_SIZE);
       if (candidates.length === 0) break;
       const worthwhile = mayFail(candidates);

@@ -66,7 +66,7 @@ function membersAmong(all: readonly ProcessEntry[], scope: OperationScope): Proc
     scope.known.get(entry.pid) === entry.startedAt ||
     members.has(entry.parentId) ||
     sessions.has(entry.sessionId);
-  for (let before = -1; before !== members.size; ) {
+  for (let before = -1; before !== members.size;) {
     before = members.size;
     for (const entry of all) {
       if (members.has(entry.pid) || !belongs(entry)) continue;

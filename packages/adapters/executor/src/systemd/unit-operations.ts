@@ -150,7 +150,7 @@ async function prepareTimer(operation: UnitOperation, tree: UnitTree): Promise<v
 async function awaitAnswer(operation: UnitOperation, started: UnitOutcome): Promise<UnitOutcome> {
   const { name, session, context } = operation;
   let problem: string | undefined;
-  for (let outcome = started; ; ) {
+  for (let outcome = started; ;) {
     const availableMs = context.remainingMs();
     const latest = await unansweredCheck(operation);
     if (latest === undefined) return outcome;

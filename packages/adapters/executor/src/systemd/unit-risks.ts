@@ -27,7 +27,7 @@ export async function readUnits(
   agents: readonly string[],
 ): Promise<Units | undefined> {
   const units = new Map<string, UnitProperties>();
-  for (let unread = agents.flatMap((each) => unitOf(each) ?? []); ; ) {
+  for (let unread = agents.flatMap((each) => unitOf(each) ?? []); ;) {
     const shown = await showUnits(query, unread);
     if (shown === undefined) return undefined;
     if (shown.size === 0) return units;

@@ -29,7 +29,7 @@ export async function wantedUnits(
   const parts = tree.map(({ name }) => name);
   const seen = new Set(parts);
   const found: UnitProperties[] = [];
-  for (let names = tree.filter(doesNoWork).flatMap(startedNames); ; ) {
+  for (let names = tree.filter(doesNoWork).flatMap(startedNames); ;) {
     const unread = [...new Set(names)].filter((each) => STARTS_PROGRAMS.test(each) && !seen.has(each));
     if (unread.length === 0) break;
     for (const each of unread) seen.add(each);
@@ -43,7 +43,7 @@ export async function wantedUnits(
   }
   let own = found;
   // A unit that stays keeps those that it wants.
-  for (let count = -1; count !== own.length; ) {
+  for (let count = -1; count !== own.length;) {
     count = own.length;
     const ending = new Set([...parts, ...own.map(({ name }) => name)]);
     own = own.filter((each) => wantersOf(each).every((name) => ending.has(name)));

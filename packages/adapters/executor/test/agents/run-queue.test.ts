@@ -1,6 +1,6 @@
 // @module-tag system
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RunQueue } from '../../src/agents/run-queue.ts';
 
@@ -33,9 +33,9 @@ test('recurring runs yield to other runs, and runs with the same key keep their 
   expect(queue.length).toBe(0);
 });
 
-test('every run is dequeued once, with at most one per key and at most maxParallel at a time', () => {
+test('every run is dequeued once, with at most one per key and at most maxParallel at a time', async () => {
   const run = fc.record({ key: fc.option(fc.constantFrom('a', 'b', 'c')), recurring: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(run, { maxLength: 40 }), fc.integer({ min: 1, max: 4 }), (specs, maxParallel) => {
       const queue = new RunQueue<Run>({ maxParallel });
       const ran: number[] = [];

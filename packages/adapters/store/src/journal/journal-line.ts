@@ -24,7 +24,7 @@ const CHUNK_CHARS = 128 * 1024;
 /** Parses journal lines like `readLines`, but in chunks so that a long input does not block the event loop. */
 export async function readLinesInChunks(text: string): Promise<JournalLine[]> {
   const lines: JournalLine[] = [];
-  for (let from = 0; from < text.length; ) {
+  for (let from = 0; from < text.length;) {
     const end = text.indexOf('\n', from + CHUNK_CHARS);
     const to = end < 0 ? text.length : end + 1;
     for (const line of readLines(text.slice(from, to))) lines.push(line);

@@ -27,7 +27,8 @@ export function paceRequests(server: Server): void {
     isScheduled = ready.size > 0;
     if (isScheduled) setImmediate(turn);
   };
-  const parsers = server.listeners('connection');
+  // Node documents that these listeners take any duplex stream, but its types demand a socket.
+  const parsers = server.listeners('connection') as ((connection: Duplex) => void)[];
   server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
     const connection = new PacedConnection(socket, schedule);

@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type KeepalivedStatement, parseKeepalived } from '../../src/keepalived/parse-keepalived.ts';
 
@@ -39,18 +39,22 @@ function write({ words, block }: Tree, next: () => number): string {
 }
 
 describe('the grammar', () => {
-  test('any serialized tree is parsed back, regardless of layout', () => {
-    fc.assert(
-      fc.property(fc.array(tree, { maxLength: 4 }), fc.infiniteStream(fc.nat(1000)), (trees, numbers) => {
-        const next = (): number => numbers.next().value;
-        const text = trees.map((each) => write(each, next)).join('');
-        expect(parse(text).map(bare)).toEqual(trees);
-      }),
+  test('any serialized tree is parsed back, regardless of layout', async () => {
+    await fc.assert(
+      fc.property(
+        fc.array(tree, { maxLength: 4 }),
+        fc.iterator(fc.nat(1000), { minLength: Infinity }),
+        (trees, numbers) => {
+          const next = (): number => numbers.next().value ?? 0;
+          const text = trees.map((each) => write(each, next)).join('');
+          expect(parse(text).map(bare)).toEqual(trees);
+        },
+      ),
       { numRuns: 300 },
     );
   });
 
-  test('any input is quickly parsed or rejected with a line number', () => {
+  test('any input is quickly parsed or rejected with a line number', async () => {
     const piece = fc.constantFrom(
       '{',
       '}',
@@ -74,7 +78,7 @@ describe('the grammar', () => {
       '\\x',
       '\u0000',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 60 }), (pieces) => {
         try {
           parse(pieces.join(''));
@@ -87,8 +91,8 @@ describe('the grammar', () => {
     );
   });
 
-  test('~SEQ counts up and down like a loop, also in hexadecimal', () => {
-    fc.assert(
+  test('~SEQ counts up and down like a loop, also in hexadecimal', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: -40, max: 40 }),
         fc.integer({ min: 1, max: 9 }),

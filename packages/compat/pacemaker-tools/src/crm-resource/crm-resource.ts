@@ -269,7 +269,7 @@ const POLL_INTERVAL_MS = 250;
 async function waitForIdle(given: GivenOptions, cluster: Cluster): Promise<ToolResult> {
   const endMs = performance.now() + (parseDurationMs(given.get('timeout') ?? '') ?? WAIT_TIMEOUT_MS);
   // Two idle polls are required, because the transition for a very recent change may not exist yet.
-  for (let quiet = 0; ; ) {
+  for (let quiet = 0; ;) {
     const { transition, leader } = await cluster.status();
     const isQuiet = transition === null || transition.state === 'idle' || transition.state === 'blocked';
     quiet = leader !== null && isQuiet ? quiet + 1 : 0;

@@ -112,7 +112,7 @@ export function independentPart(
     return STARTING.has(action.operation) && !isProbed(executingNode(action));
   };
   const held = new Set(graph.synapses.filter(({ action }) => isHeld(action)).map(({ action }) => action.id));
-  for (let before = -1; before !== held.size; ) {
+  for (let before = -1; before !== held.size;) {
     before = held.size;
     for (const { action, inputs } of graph.synapses)
       if (!held.has(action.id) && inputs.some((input) => held.has(input))) held.add(action.id);

@@ -57,7 +57,7 @@ export function deferMovesUntilFenced(
   const earlyStopsOf = (each: ResourceInstance): readonly number[] =>
     idsOf(each, 'stop', 'demote').filter((id) => !waits.has(id));
   let deferred = new Set(stopping.filter((each) => idsOf(each, 'start').some((id) => waits.has(id))));
-  for (let before = -1; before !== deferred.size; ) {
+  for (let before = -1; before !== deferred.size;) {
     before = deferred.size;
     const deferrable = waits.canWait(new Set([...deferred].flatMap(earlyStopsOf)));
     // A restart caused by a lost, failed or new resource is not mere rebalancing, so its stop is not deferred.

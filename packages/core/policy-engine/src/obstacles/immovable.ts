@@ -59,7 +59,7 @@ export function findImmovable(
     ...dependencies.services.filter((each) => stops.blocksRecoveryOf(each)),
   ]);
   const reasons = new Map(anchored);
-  for (let size = -1; size < staying.size + reasons.size; ) {
+  for (let size = -1; size < staying.size + reasons.size;) {
     size = staying.size + reasons.size;
     for (const service of candidates) {
       if (staying.has(service)) continue;

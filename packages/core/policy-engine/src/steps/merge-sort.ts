@@ -9,7 +9,7 @@ export function mergeSort<T>(list: readonly T[], compare: (a: T, b: T) => number
   const first = mergeSort(list.slice(0, middle), compare);
   const second = mergeSort(list.slice(middle), compare);
   const merged: T[] = [];
-  for (let i = 0, j = 0; i < first.length || j < second.length; ) {
+  for (let i = 0, j = 0; i < first.length || j < second.length;) {
     const takesFirst =
       j >= second.length || (i < first.length && compare(first[i] as T, second[j] as T) <= 0);
     merged.push((takesFirst ? first[i++] : second[j++]) as T);

@@ -50,7 +50,7 @@ test('replaces a live migration that would wait for itself with a stop and a sta
 /** Returns the number of actions that the leader can reach when it executes the graph. */
 function countExecutable(synapses: ReturnType<typeof computeTransition>['graph']['synapses']): number {
   const done = new Set<number>();
-  for (let before = -1; before !== done.size; ) {
+  for (let before = -1; before !== done.size;) {
     before = done.size;
     for (const { action, inputs } of synapses) if (inputs.every((id) => done.has(id))) done.add(action.id);
   }

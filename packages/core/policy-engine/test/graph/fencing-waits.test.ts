@@ -1,5 +1,5 @@
 import type { GraphAction, Synapse } from '@holdfast/model';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FencingWaits } from '../../src/graph/fencing-waits.ts';
 
@@ -52,7 +52,7 @@ function completedActions(
   failing: readonly number[] = [],
 ): ReadonlySet<number> {
   const done = new Set<number>();
-  for (let before = -1; before !== done.size; ) {
+  for (let before = -1; before !== done.size;) {
     before = done.size;
     for (const { action, inputs } of synapses)
       if (!failing.includes(action.id) && inputs.every((each) => done.has(each))) done.add(action.id);
@@ -72,8 +72,8 @@ const deferredGraphs = fc
     return { graph, idle, fencings: waits.fencings, held: waits.hold(idle) };
   });
 
-test('deferring actions until after fencing never deadlocks the graph', () => {
-  fc.assert(
+test('deferring actions until after fencing never deadlocks the graph', async () => {
+  await fc.assert(
     fc.property(deferredGraphs, ({ graph, held }) => {
       expect(completedActions(held).size).toBe(graph.length);
     }),
@@ -81,8 +81,8 @@ test('deferring actions until after fencing never deadlocks the graph', () => {
   );
 });
 
-test('if fencing fails, deferred actions do not run and all other runnable actions do', () => {
-  fc.assert(
+test('if fencing fails, deferred actions do not run and all other runnable actions do', async () => {
+  await fc.assert(
     fc.property(deferredGraphs, fc.nat(), ({ graph, idle, fencings, held }, which) => {
       fc.pre(fencings.length > 0);
       const failing = [fencings[which % fencings.length] as number];

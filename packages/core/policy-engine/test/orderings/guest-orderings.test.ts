@@ -94,7 +94,7 @@ test.each(['Started', 'Stopped'])(
     const { synapses } = computeTransition({ ...input, status: { ...input.status, nodes } }).graph;
     const done: string[] = [];
     const ids = new Set<number>();
-    for (let before = -1; before !== ids.size; ) {
+    for (let before = -1; before !== ids.size;) {
       before = ids.size;
       for (const { action, inputs } of synapses) {
         if (ids.has(action.id) || !inputs.every((id) => ids.has(id))) continue;

@@ -30,7 +30,7 @@ export function playGraph(
   const done = new Set<number>();
   let failed = false;
   let waiting = [...graph.synapses];
-  for (let progress = true; progress; ) {
+  for (let progress = true; progress;) {
     progress = false;
     const blocked: typeof waiting = [];
     for (const synapse of waiting) {

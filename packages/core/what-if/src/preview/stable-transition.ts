@@ -171,7 +171,7 @@ function withoutChanges(graph: ActionGraph): ActionGraph {
   const held = new Set<number>();
   for (const { action } of graph.synapses)
     if (action.kind === 'resource' && STATE_CHANGING_OPERATIONS.has(action.operation)) held.add(action.id);
-  for (let before = -1; before !== held.size; ) {
+  for (let before = -1; before !== held.size;) {
     before = held.size;
     for (const { action, inputs } of graph.synapses)
       if (inputs.some((input) => held.has(input))) held.add(action.id);

@@ -36,7 +36,7 @@ export function readFileBytes(file: string): Buffer {
     const buffer = Buffer.alloc(CHUNK_BYTES);
     const chunks: Buffer[] = [];
     let limit: number | undefined;
-    for (let readBytes = 0; ; ) {
+    for (let readBytes = 0; ;) {
       const chunk = Buffer.from(buffer.subarray(0, readSync(descriptor, buffer)));
       if (chunk.length === 0) return Buffer.concat(chunks);
       limit ??= DOCUMENT_START.test(chunk.toString('latin1')) ? MAX_DOCUMENT_BYTES : MAX_TEXT_BYTES;

@@ -40,7 +40,7 @@ export async function waitForOutcome(client: ControlClient, request: Accepted): 
   const problem = (status: StatusReport | undefined) =>
     (status && whyOpen(status, request)) ?? 'no current status was received';
   const obstacle = (status: StatusReport) => obstacleOf(status, request);
-  for (let leftMs = timeoutMs; ; ) {
+  for (let leftMs = timeoutMs; ;) {
     await waitForStatus(client, isMet, { timeoutMs: leftMs, operation: OPERATION, problem, obstacle });
     await sleep(CONFIRM_MS);
     const status = await client.status();

@@ -138,7 +138,7 @@ export class SupervisedProcess {
     // The kernel never reuses a live session's id, so the recorded session is ours unless another process has its pid.
     const ours = holder === undefined || members.has(holder.pid);
     for (const each of all) if (ours && each.sessionId === recorded?.pid) members.add(each.pid);
-    for (let before = -1; before !== members.size; ) {
+    for (let before = -1; before !== members.size;) {
       before = members.size;
       for (const each of all) if (members.has(each.parentPid)) members.add(each.pid);
     }

@@ -10,7 +10,7 @@ import {
   statusWarning,
   warningFields,
 } from '@holdfast/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { node, resource } from '../../../metrics/test/cluster-fixtures.ts';
 import { IncidentWorld, NAMES } from './incident-world.ts';
@@ -454,7 +454,7 @@ describe('delivery', () => {
       name: fc.constantFrom(...NAMES),
       seconds: fc.integer({ min: 1, max: 25 }),
     });
-    for (const { kind, name, seconds } of fc.sample(step, { numRuns: 300, seed: 38 })) {
+    for (const { kind, name, seconds } of await fc.sample(step, { numRuns: 300, seed: 38 })) {
       if (kind === 'break' || kind === 'repair')
         world.show(kind === 'break' ? { resources: [down('app')] } : {});
       if (kind === 'receiver') world.isReceiverDown = !world.isReceiverDown;

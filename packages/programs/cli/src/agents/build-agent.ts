@@ -31,7 +31,7 @@ export function buildAgent(entry: string, out: string | undefined): string {
       outfile: bundle,
       bundle: true,
       platform: 'node',
-      target: 'node22',
+      target: 'node26',
       format: 'esm',
       minify: true,
       keepNames: true,

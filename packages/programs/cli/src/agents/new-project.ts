@@ -6,7 +6,7 @@ import { pythonAgent } from './python-template.ts';
 import { shellAgent } from './shell-template.ts';
 
 /** Initial tool versions of a new project. Updating them is up to the agent's author. */
-const TOOLS = { '@types/node': '^24.0.0', esbuild: '^0.28.2', typescript: '^7.0.2' };
+const TOOLS = { '@types/node': '^26.0.0', esbuild: '^0.28.2', typescript: '^7.1.2' };
 
 export const LANGUAGES = ['typescript', 'shell', 'python'] as const;
 
@@ -68,7 +68,7 @@ function writeSdkProject({ folder, name, promotable, sdk }: NewProject): void {
 }
 
 const COMPILER = {
-  target: 'es2023',
+  target: 'es2025',
   module: 'nodenext',
   types: ['node'],
   strict: true,

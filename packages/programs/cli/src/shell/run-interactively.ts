@@ -22,7 +22,7 @@ export async function runInteractively(
     warn(`note: an earlier shell ended with uncommitted changes, which are saved in ${file}`);
     warn('  To resume, run "load replace FILE" and "diff" at the configure level. Then delete the file.');
   }
-  for (let continues = true; continues && process.stdin.readable; ) {
+  for (let continues = true; continues && process.stdin.readable;) {
     const lines = await readCommand(terminal, session.prompt);
     process.exitCode = 0;
     for (const line of lines ?? ['quit']) continues = await despiteInterrupt(() => execute(line), warn);
@@ -36,7 +36,7 @@ export async function runInteractively(
 
 /** Reads a line with its continuations. Returns none after Ctrl-C, and undefined at the end of the input. */
 async function readCommand(terminal: ShellTerminal, prompt: string): Promise<string[] | undefined> {
-  for (const lines: string[] = []; ; ) {
+  for (const lines: string[] = []; ;) {
     const typed = await terminal.read(lines.length === 0 ? prompt : '   > ');
     if (typed === 'end') return undefined;
     if (typed === 'interrupt') return [];

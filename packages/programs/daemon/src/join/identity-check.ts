@@ -52,7 +52,7 @@ export async function refuseDuplicateIdentity(
   // A round spans at least two heartbeats. It need not exceed the detection timeout, after which a node is lost.
   const roundMs = Math.max(2 * heartbeatIntervalMs, Math.min(ROUND_MS, detectionTimeoutMs));
   const quietMs = hasBooted ? Math.max(BOOT_MS, roundMs) : roundMs;
-  for (let activeRounds = 0; activeRounds < ROUNDS; ) {
+  for (let activeRounds = 0; activeRounds < ROUNDS;) {
     let responses = await ask();
     if (responses.length === 0 && hasBooted) responses = await ask(SECOND_QUERY_MS);
     if (responses.length === 0 && hasMoved) throw new HoldfastError('MEMBER_MOVED', facts);

@@ -95,7 +95,7 @@ export class ClusterFeed {
   }
 
   async #run(stopped: AbortSignal): Promise<void> {
-    for (let misses = 0; !stopped.aborted; ) {
+    for (let misses = 0; !stopped.aborted;) {
       const client = this.#options.clientFor(this.socket);
       try {
         await this.#follow(client, stopped);

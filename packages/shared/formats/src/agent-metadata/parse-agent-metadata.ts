@@ -7,8 +7,7 @@ const LIMITS = { maxSize: 1024 * 1024, maxDepth: 32, maxElements: 20_000 };
 
 /** The parsed metadata, or the reason why parsing failed. */
 export type AgentMetadataResult =
-  | { readonly ok: true; readonly metadata: AgentMetadata }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly metadata: AgentMetadata } | { readonly ok: false; readonly problem: string };
 
 const CURRENT_ROLES: Readonly<Record<string, string>> = { master: 'Promoted', slave: 'Unpromoted' };
 

@@ -1,7 +1,7 @@
 // @module-tag system
 
 import { HoldfastError, validateConfiguration } from '@holdfast/model';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   ConfigurationDraft,
@@ -50,9 +50,9 @@ describe('errors name the statement, line and column', () => {
 });
 
 describe('values', () => {
-  test('any value round-trips through printing and parsing', () => {
+  test('any value round-trips through printing and parsing', async () => {
     const value = fc.string({ unit: 'binary' }).filter((text) => !/[\r]/.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(value, (text) => {
         const statement = parseStatement('primitive p Dummy params x=y').statement;
         if (statement.kind !== 'primitive') throw new Error('no primitive');
@@ -258,8 +258,8 @@ describe('hostile input', () => {
     '#x',
   ];
 
-  test('is either parsed or rejected with a HoldfastError', () => {
-    fc.assert(
+  test('is either parsed or rejected with a HoldfastError', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...words), { maxLength: 14 }), (picked) => {
         try {
           const statements = parseStatements(picked.join(' '));

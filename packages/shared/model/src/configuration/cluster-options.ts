@@ -130,8 +130,7 @@ type Parsed<T> = T extends readonly (infer Word)[]
 
 /** The parsed value of an option. Durations are milliseconds. Only an option without a default can be undefined. */
 export type OptionValue<N extends OptionName> =
-  | Parsed<(typeof TABLE)[N][0]>
-  | ((typeof TABLE)[N][1] extends null ? undefined : never);
+  Parsed<(typeof TABLE)[N][0]> | ((typeof TABLE)[N][1] extends null ? undefined : never);
 
 /** Parses the configured value of an option. Returns the default if the value is absent or invalid. */
 export function optionValue<N extends OptionName>(name: N, text: string | undefined): OptionValue<N> {

@@ -12,11 +12,7 @@ export interface Rule {
 }
 
 export type RuleExpression =
-  | Rule
-  | AttributeExpression
-  | DateExpression
-  | ResourceExpression
-  | OperationExpression;
+  Rule | AttributeExpression | DateExpression | ResourceExpression | OperationExpression;
 
 /** A condition on a node attribute (`expression`). */
 export interface AttributeExpression {

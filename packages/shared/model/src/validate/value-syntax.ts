@@ -18,14 +18,7 @@ function durationProblem(text: string): string | undefined {
 
 /** The value type of a known attribute. An array lists the allowed values. */
 export type ValueType =
-  | 'boolean'
-  | 'score'
-  | 'integer'
-  | 'duration'
-  | 'positive-duration'
-  | 'text'
-  | 'version'
-  | readonly string[];
+  'boolean' | 'score' | 'integer' | 'duration' | 'positive-duration' | 'text' | 'version' | readonly string[];
 
 /** Returns why a value is not of the given type, or undefined if it is valid. */
 export function valueProblem(value: string, type: ValueType): string | undefined {

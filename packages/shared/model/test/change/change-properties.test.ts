@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   applyChange,
@@ -105,10 +105,10 @@ function indexText({ index }: RevisionedConfiguration): string {
   return [...ids.sort(), ...counts.sort(), index.bytes, index.objects].join('\n');
 }
 
-test('a change is accepted if and only if the resulting configuration is valid, and the index stays correct', () => {
+test('a change is accepted if and only if the resulting configuration is valid, and the index stays correct', async () => {
   let taken = 0;
   let refused = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.array(operation, { minLength: 1, maxLength: 4 }), { maxLength: 12 }),
       (changes) => {
@@ -144,7 +144,7 @@ const resourceLists = fc.uniqueArray(
   },
 );
 
-test('the diff of any two configurations turns the first into the second', () => {
+test('the diff of any two configurations turns the first into the second', async () => {
   const configurationOf = (list: readonly (readonly [string, number | undefined])[]): Configuration => ({
     ...EMPTY_REVISIONED_CONFIGURATION.configuration,
     resources: list.map(([name, version]) => ({
@@ -152,7 +152,7 @@ test('the diff of any two configurations turns the first into the second', () =>
       ...(version === undefined ? {} : { description: `version ${version}` }),
     })),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(resourceLists, resourceLists, (one, other) => {
       const before = revisionedConfiguration(configurationOf(one), 1);
       const after = configurationOf(other);

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   formatDuration,
@@ -21,7 +21,7 @@ fc.configureGlobal({ seed: 20_261_219 });
 const amount = fc.nat(1_000_000);
 
 describe('durations', () => {
-  it('are parsed with every unit in every spelling', () => {
+  it('are parsed with every unit in every spelling', async () => {
     const units = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
     const spelt = {
       ms: ['msec'],
@@ -31,7 +31,7 @@ describe('durations', () => {
       d: ['days'],
     };
     const unit = fc.constantFrom(...(Object.keys(units) as (keyof typeof units)[]));
-    fc.assert(
+    await fc.assert(
       fc.property(amount, unit, fc.constantFrom('', ' ', '.5'), fc.nat(2), (number, name, between, at) => {
         const text = `${number}${between}${[name, ...spelt[name]][at] ?? name}`;
         expect(parseDurationMs(text)).toBe(number * units[name]);
@@ -40,11 +40,11 @@ describe('durations', () => {
     );
   });
 
-  it('round-trip through formatting and parsing', () => {
-    fc.assert(fc.property(fc.nat(), (ms) => parseDurationMs(formatDuration(ms)) === ms));
+  it('round-trip through formatting and parsing', async () => {
+    await fc.assert(fc.property(fc.nat(), (ms) => parseDurationMs(formatDuration(ms)) === ms));
   });
 
-  it('can always be parsed if validation accepts them', () => {
+  it('can always be parsed if validation accepts them', async () => {
     const part = fc.constantFrom(
       '1',
       '20',
@@ -64,7 +64,7 @@ describe('durations', () => {
       '.',
     );
     const text = fc.array(part, { maxLength: 6 }).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(text, (written) => {
         if (valueProblem(written, 'positive-duration') === undefined)
           expect(parseDurationMs(written)).not.toBeUndefined();
@@ -84,9 +84,9 @@ describe('durations', () => {
 });
 
 describe('scores and booleans', () => {
-  it('round-trip through formatting and parsing', () => {
+  it('round-trip through formatting and parsing', async () => {
     const score = fc.integer({ min: -1_000_000, max: 1_000_000 });
-    fc.assert(fc.property(score, (value) => parseScore(formatScore(value)) === value));
+    await fc.assert(fc.property(score, (value) => parseScore(formatScore(value)) === value));
     expect([scoreOr('1.9', 0), scoreOr('red', 7), scoreOr(undefined, 3)]).toEqual([1, 7, 3]);
   });
 

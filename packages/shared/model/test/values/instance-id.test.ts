@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hasPort, hostOfAddress, instanceSuffixOf, resourceIdOf, withoutPort } from '../../src/index.ts';
 
@@ -16,8 +16,8 @@ it.each([
   expect([resourceIdOf(id), instanceSuffixOf(id)]).toEqual([resource, suffix]);
 });
 
-it('the instance number is a colon and digits at the end of any id', () => {
-  fc.assert(
+it('the instance number is a colon and digits at the end of any id', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...'a:09/;\n') }), (id) => {
       expect(resourceIdOf(id)).toBe(id.replace(/:\d+$/, ''));
       expect(instanceSuffixOf(id)).toBe(/:(\d+)$/.exec(id)?.[1]);

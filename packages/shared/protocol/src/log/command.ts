@@ -337,5 +337,4 @@ export type ReplicatedCommand =
 
 /** The outcome of one command, which is the same on every node. */
 export type CommandOutcome =
-  | { readonly ok: true; readonly value: unknown }
-  | { readonly ok: false; readonly error: ApiError };
+  { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly error: ApiError };

@@ -35,7 +35,7 @@ export class LazyDfa {
 
   matches(text: string): boolean {
     let now = this.#start;
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const code = text.codePointAt(at) as number;
       const next = now.next.get(code) ?? this.#computeTransition(now, code);
       if (next === FOUND) return true;

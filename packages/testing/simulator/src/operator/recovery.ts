@@ -95,7 +95,7 @@ export function* recover(site: Site, advice: AdviceChecker): Script {
   yield* recoverWithoutRepair(site, advice);
   world.fencing.faults = HEALTHY_FENCING;
   const deadlineMs = site.nowMs + SETTLING_MS;
-  for (let settledChecks = 0; settledChecks < 2; ) {
+  for (let settledChecks = 0; settledChecks < 2;) {
     yield* startMissingNodes(site);
     const problem = unsettled(site);
     settledChecks = problem === undefined ? settledChecks + 1 : 0;

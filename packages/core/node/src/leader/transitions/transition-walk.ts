@@ -87,7 +87,7 @@ export class TransitionWalk implements ActiveTransition {
   #nextActions(): GraphAction[] {
     const { notifications } = this.#parts.current;
     const actions: GraphAction[] = [];
-    for (let hasSkipped = true; hasSkipped; ) {
+    for (let hasSkipped = true; hasSkipped;) {
       hasSkipped = false;
       for (const next of this.walker.next(this.#context.nowMs)) {
         if (notifications.has(next)) hasSkipped = this.walker.complete(next.id, true);

@@ -6,7 +6,7 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 export class AgentBuild extends HoldfastCommand {
   static override summary = 'Bundle an agent written with the SDK into one executable file.';
   static override description =
-    'The file runs on any host with Node.js 22 or later, under Holdfast, Pacemaker or any other OCF resource ' +
+    'The file runs on any host with Node.js 26 or later, under Holdfast, Pacemaker or any other OCF resource ' +
     'manager.';
   static override examples = [
     '<%= config.bin %> agent build',
