@@ -16,10 +16,12 @@ type Finding = Omit<ReadinessReport, 'nodes'> & { readonly node: string };
 /** Older daemons would show the list to users who may not read it. */
 const READINESS_LEVEL = 10;
 const MAX_NAMED = 3;
+/** The promotable agents whose replication the status reads, or that have no data. */
+const READABLE_AGENT = /^ocf:(holdfast:|linbit:drbd$|(heartbeat|pacemaker):Stateful$)/;
 
 /** Returns what the nodes have found in their rehearsals of a takeover, and the warnings about it. */
 export function readinessOf(
-  { replica: { state } }: StatusView,
+  { replica: { state, facts } }: StatusView,
   { planner, reports }: LeaderView,
   resources: readonly ResourceReport[],
 ): { readonly reports: readonly ReadinessReport[]; readonly warnings: readonly StatusWarning[] } {
@@ -53,7 +55,19 @@ export function readinessOf(
           }),
         ),
   );
-  const all = [...unready, ...replicas, ...unchecked.filter(isStandby)];
+  // A promotion score does not show that a replica has the data.
+  const unread = resources.flatMap(({ id, agent, copies = [] }) =>
+    facts.promotedRole(id) === undefined ||
+    READABLE_AGENT.test(agent) ||
+    instanceReportsOf(state, reports, id).length > 0
+      ? []
+      : copies.flatMap(({ node, role }): Finding[] =>
+          role === 'Unpromoted'
+            ? [{ resource: id, node, state: 'unchecked', reason: 'the cluster cannot read its replication' }]
+            : [],
+        ),
+  );
+  const all = [...unready, ...replicas, ...unread, ...unchecked.filter(isStandby)];
   return {
     reports: state.featureLevel < READINESS_LEVEL ? [] : byResource(all),
     warnings: warningsFor(unready),

@@ -49,6 +49,7 @@ export {
 } from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
 export * from './configuration/database-records.ts';
+export * from './configuration/default-monitors.ts';
 export { DRILL_CALENDAR_PREFIX, DRILLS_SET, RUNNING_DRILL } from './configuration/drill-property-set.ts';
 export {
   fencesOnFailure,

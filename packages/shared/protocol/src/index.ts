@@ -32,6 +32,7 @@ export * from './incident.ts';
 export * from './join-protocol.ts';
 export * from './join-token.ts';
 export type * from './member-timing.ts';
+export * from './monitor-advice.ts';
 export { leaderlessCauses, noLeaderError } from './no-leader-error.ts';
 export * from './object-store-check.ts';
 export * from './peer/index.ts';

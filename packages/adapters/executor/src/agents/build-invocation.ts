@@ -4,6 +4,7 @@ import type { AgentRun } from '@holdfast/ports';
 import { withRedisGuard } from '../redis/redis-guard.ts';
 import { withScriptPermits } from '../systemd/script-permits.ts';
 import { systemdInvocation } from '../systemd/systemd-invocation.ts';
+import { linkedMonitor } from './address-link.ts';
 import type { AgentLocator } from './agent-locator.ts';
 import { drbdPromotion } from './drbd-promotion.ts';
 import type { Invocation, InvocationHost, NoInvocation } from './invocation.ts';
@@ -38,7 +39,7 @@ function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
   }
   const env = ocfEnvironment({ ...run, provider });
   const invocation: Invocation = { file, args: [run.operation], env, exitCode: (code) => code };
-  const procedure = drbdPromotion(run);
+  const procedure = drbdPromotion(run) ?? linkedMonitor(run);
   return procedure ? { ...invocation, procedure } : withRedisGuard(run, invocation);
 }
 

@@ -2,6 +2,7 @@ import { ocfEnvironment, pidFileOf } from '@holdfast/formats';
 import { OCF, OP_STATUS, virtualIpsOf } from '@holdfast/model';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
+import { foreignAddressOf } from './address-link.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 
 export interface ResourceExitTrackerOptions {
@@ -21,7 +22,7 @@ const SETTLING_MS = 5000;
 /**
  * Watches the main process of each systemd unit, and of each resource whose agent declares a pid file. An exit only
  * triggers an immediate monitor and is not itself a failure, because processes are also replaced on purpose. The
- * addresses of Holdfast's address agents are watched in the same way.
+ * addresses of the address agents are watched in the same way.
  */
 export class ResourceExitTracker {
   readonly #options: ResourceExitTrackerOptions;
@@ -100,7 +101,10 @@ export class ResourceExitTracker {
 
   async #follow(run: AgentRun): Promise<void> {
     const { metadata, spawner } = this.#options;
-    const addresses = virtualIpsOf(run, run.attributes).map(({ address, nic }) => ({ address, nic }));
+    const foreign = foreignAddressOf(run);
+    const all =
+      foreign === undefined ? virtualIpsOf(run, run.attributes) : [{ address: foreign, nic: undefined }];
+    const addresses = all.map(({ address, nic }) => ({ address, nic }));
     if (addresses.length > 0) spawner.watch(run.resource, { addresses });
     this.#following.set(run.resource, run);
     const described = await metadata.read(run);

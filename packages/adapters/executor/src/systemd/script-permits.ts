@@ -5,7 +5,7 @@
  */
 import { OCF, unitOfScript } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
-import type { Invocation, InvocationHost, ProcedureContext } from '../agents/invocation.ts';
+import type { Invocation, InvocationHost, ProcedureContext, ProcedureReport } from '../agents/invocation.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { reloadSoon } from './daemon-reload.ts';
 import { UNIT_DIRECTORY } from './drop-in.ts';
@@ -17,12 +17,15 @@ import { guardedNames } from './unit-guard.ts';
 import { isSingleUnit } from './unit-name.ts';
 import type { UnitOperation } from './unit-operation.ts';
 import { UnitPermits } from './unit-permits.ts';
-import { type UnitTree, unitsOf } from './unit-verdict.ts';
+import { hasJob } from './unit-properties.ts';
+import { type UnitTree, unitsOf, verdictOf, watchedProcessOf } from './unit-verdict.ts';
 
 type ScriptStop = Pick<UnitOperation, 'run' | 'name' | 'unitDirectory' | 'session' | 'context'>;
 
 /** The part of its timeout for which an operation waits for systemd. The script needs the rest. */
 const SHARE_OF_SYSTEMD = 0.25;
+/** The exit code of `status` that counts as a failure, after which the service is stopped and started. */
+const LSB_UNKNOWN = 4;
 
 /** Makes the start, stop or probe of an init script grant or revoke the permit of its unit. */
 export function withScriptPermits(run: AgentRun, host: InvocationHost, script: Invocation): Invocation {
@@ -30,6 +33,8 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
   const { operation, intervalMs } = run;
   const name = unitOfScript(run.type);
   const isProbe = operation === 'monitor' && intervalMs === 0;
+  if (operation === 'monitor' && !isProbe && systemctl !== undefined && isSingleUnit(name))
+    return { ...script, procedure: (context) => monitorWithUnit(script, context, systemctl, name) };
   if (!isProbe && operation !== 'start' && operation !== 'stop') return script;
   const runScript = async (context: ProcedureContext) => {
     prolongStop({ run, context });
@@ -62,6 +67,30 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
     return report;
   };
   return { ...script, procedure };
+}
+
+/**
+ * Lets systemd overrule a script that reports its service as running. Debian's scripts only ask systemd whether their
+ * unit is active, and a wrapper such as `postgresql.service` always is.
+ */
+async function monitorWithUnit(
+  script: Invocation,
+  context: ProcedureContext,
+  systemctl: string,
+  name: string,
+): Promise<ProcedureReport> {
+  const report = await context.execute(script.args, { isRepeatable: true });
+  if (report.code !== 0) return report;
+  const tree = await sessionOf(context, systemctl, Math.floor(context.remainingMs() / 2))
+    .read(name)
+    .catch(asInterruption);
+  // A script that starts its service by itself leaves its unit inactive.
+  if (tree instanceof Interruption || tree.unit.ActiveState !== 'active') return report;
+  // Unlike the start of a unit, that of a script does not wait for the jobs of the parts.
+  if (unitsOf(tree).some(hasJob)) return report;
+  const { rcCode, subject, problem } = verdictOf(tree);
+  if (rcCode === OCF.ok || rcCode === OCF.degraded) return { ...report, mainPid: watchedProcessOf(tree) };
+  return { ...report, code: LSB_UNKNOWN, exitReason: problem ?? `${subject.name} is not running` };
 }
 
 /**

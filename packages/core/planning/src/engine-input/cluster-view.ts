@@ -19,6 +19,7 @@ import {
   TRANSIENT_UTILIZATION,
 } from '@holdfast/model';
 import { isPoolState } from '@holdfast/pool';
+import { MONITOR_ADVICE_ATTRIBUTE, monitorAdviceFromText } from '@holdfast/protocol';
 import { isCheckpointRequest, isDrbdState, isReinitRequest } from '@holdfast/replication';
 import { restartWaits } from '../restart-rule.ts';
 import { ownedInstances } from './owned-instances.ts';
@@ -84,6 +85,7 @@ export function clusterView(options: ClusterViewOptions, read: ReadHistories): C
     },
     utcOffsetSeconds: options.utcOffsetSeconds,
     avoidsNeedlessStops: true,
+    ...monitorAdviceOf(options),
     configuration: state.configuration.configuration,
     status: {
       nodes: [
@@ -95,6 +97,15 @@ export function clusterView(options: ClusterViewOptions, read: ReadHistories): C
       tickets: state.siteTickets.list,
     },
   };
+}
+
+/** Hosts can have different versions of an agent. The last of them in the list of nodes decides. */
+function monitorAdviceOf({ state, reports }: ClusterViewOptions): Pick<ClusterInformation, 'monitorAdvice'> {
+  const entries = [...state.members.values()].flatMap(({ name, incarnation }) => {
+    const text = reports.current(name, incarnation)?.attributes[MONITOR_ADVICE_ATTRIBUTE];
+    return text === undefined ? [] : Object.entries(monitorAdviceFromText(text));
+  });
+  return entries.length === 0 ? {} : { monitorAdvice: Object.fromEntries(entries) };
 }
 
 function nodeState(options: ClusterViewOptions, member: NodeRecord, read: ReadHistories): NodeState {

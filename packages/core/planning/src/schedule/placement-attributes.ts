@@ -5,7 +5,7 @@ import {
   isReplicationRecord,
   SBD_ATTRIBUTE,
 } from '@holdfast/model';
-import { UNREADY_ATTRIBUTE } from '@holdfast/protocol';
+import { MONITOR_ADVICE_ATTRIBUTE, UNREADY_ATTRIBUTE } from '@holdfast/protocol';
 
 /** Prefixes of the node attributes that the policy engine reads regardless of the configuration. */
 const BUILT_IN_PREFIX = /^(#|master-|fail-count-|last-failure-)/;
@@ -16,6 +16,7 @@ const BUILT_IN_NAMES = new Set([
   'terminate',
   'site-name',
   'resource-discovery-enabled',
+  MONITOR_ADVICE_ATTRIBUTE,
   SBD_ATTRIBUTE,
   UNREADY_ATTRIBUTE,
 ]);

@@ -1,4 +1,10 @@
-import { type ClusterInformation, isTrue, parseTime, ReferenceIndex } from '@holdfast/model';
+import {
+  type ClusterInformation,
+  isTrue,
+  parseTime,
+  ReferenceIndex,
+  withDefaultMonitors,
+} from '@holdfast/model';
 import type { ComputeOptions } from '../result.ts';
 import { ClusterState } from '../state/cluster-state.ts';
 import { unpackAbsentNodes } from './absent-nodes.ts';
@@ -21,7 +27,11 @@ export function unpackCluster(input: ClusterInformation, options: ComputeOptions
 }
 
 /** Like `unpackCluster`, but returns the context with which the instances of lost nodes can be added. */
-export function unpackInput(input: ClusterInformation, options: ComputeOptions): UnpackContext {
+export function unpackInput(given: ClusterInformation, options: ComputeOptions): UnpackContext {
+  const advice = options.pacemakerCompatible ? undefined : given.monitorAdvice;
+  const input = advice
+    ? { ...given, configuration: withDefaultMonitors(given.configuration, advice) }
+    : given;
   const { configuration } = input;
   const nowSeconds = options.nowSeconds ?? executionTime(input);
   const references = new ReferenceIndex(options.definitions ?? configuration);

@@ -13,6 +13,7 @@ import {
   warningFields,
   warningsOf,
 } from '@holdfast/protocol';
+import { MonitorAdviser } from '../agents/monitor-adviser.ts';
 import { CertificateWatcher } from '../dashboard/certificate-watcher.ts';
 import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { systemctlQuery } from '../machines/host-unit-risks.ts';
@@ -31,6 +32,7 @@ import type { NodeRuntimeOptions } from './runtime-options.ts';
 const UNITS = 'the check of systemd units';
 const RECORDS = 'the records of deleted resources';
 const GUARDS = 'the guards of systemd units';
+const MONITORS = 'the default monitors';
 const READINESS = 'the checks of readiness';
 /** How long a background check waits for systemd. Nobody waits for its result. */
 const CHECK_TIMEOUT_MS = 20_000;
@@ -145,6 +147,14 @@ export class Observers {
       ['drills', this.drills],
       ['early warnings', node.early],
       ['the DRBD watcher', new DrbdWatcher({ seen, runner })],
+      [
+        MONITORS,
+        new MonitorAdviser({
+          seen,
+          metadataOf: node.runners.metadataOf,
+          onError: (error) => options.faults.report(MONITORS, error),
+        }),
+      ],
       [UNITS, units],
       [GUARDS, guards ?? {}],
       [

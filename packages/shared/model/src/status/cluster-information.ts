@@ -1,4 +1,5 @@
 import type { Configuration } from '../configuration/configuration.ts';
+import type { MonitorAdvice } from '../configuration/default-monitors.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 
 /** A whole CIB: header attributes, configuration and status. The policy engine's input. */
@@ -11,4 +12,6 @@ export interface ClusterInformation {
   readonly utcOffsetSeconds?: number;
   /** Set if a dependent's preference or capacity must not keep a related resource down, as it can in Pacemaker. */
   readonly avoidsNeedlessStops?: true;
+  /** The monitors that agents recommend, by agent. They apply to the roles for which a resource defines none. */
+  readonly monitorAdvice?: Readonly<Record<string, MonitorAdvice>>;
 }

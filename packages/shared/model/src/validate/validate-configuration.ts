@@ -6,7 +6,6 @@ import { FAILOVER_ALTERNATIVES } from '../configuration/no-effect.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
 import type { Primitive, Resource } from '../configuration/resource.ts';
 import { LIMITS } from '../limits.ts';
-import { parseDurationMs } from '../values/duration.ts';
 import { matchNodeName } from '../values/node-name.ts';
 import { checkEntity } from './check-entity.ts';
 import { EMPTY_INDEX, updateIndex } from './configuration-index.ts';
@@ -52,7 +51,6 @@ export function validateConfiguration(
     ...ofEntities,
     // Cycle detection visits every pair, so it is skipped if there are too many.
     ...(tooMany.length > 0 ? tooMany : findLoops(configuration)),
-    ...monitorWarnings(configuration),
     ...nodeWarnings(configuration, options.nodes),
     ...fencingWarnings(configuration),
     ...findRedisRisks(configuration),
@@ -95,31 +93,6 @@ function nodeWarnings(configuration: Configuration, nodes: readonly string[] | u
     });
   }
   return findings;
-}
-
-/** Warns about resources without a recurring monitor. Skips fence devices and primitives that use a template. */
-function monitorWarnings(configuration: Configuration): Finding[] {
-  return configuration.resources.flatMap((value) =>
-    primitivesOf(value)
-      .filter((each) => each.template === undefined && each.class !== 'stonith' && !hasRecurringMonitor(each))
-      .map(
-        ({ id }): Finding => ({
-          level: 'warning',
-          entity: entityKey({ kind: 'resource', value }),
-          id,
-          problem: `${id} has no monitor operation, so its failures will not be detected`,
-        }),
-      ),
-  );
-}
-
-function hasRecurringMonitor({ operations, operationsContainer }: Primitive): boolean {
-  if (operationsContainer?.idRef !== undefined) return true;
-  return operations.some(
-    (each) =>
-      each.idRef !== undefined ||
-      (each.name === 'monitor' && parseDurationMs(each.attributes.interval ?? '0') !== 0),
-  );
 }
 
 function fencingWarnings(configuration: Configuration): Finding[] {

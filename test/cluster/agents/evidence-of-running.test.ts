@@ -1,0 +1,57 @@
+// @module-tag system
+
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
+import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { until } from '../../harness/timing.ts';
+
+const reason = namespacesSkipReason();
+if (reason) console.warn(`evidence that a resource runs: skipped, ${reason}`);
+
+const RESOURCES = `
+primitive plain ocf:heartbeat:Dummy params state=/run/plain.state
+primitive unwatched ocf:heartbeat:Dummy params state=/run/unwatched.state op monitor interval=1s enabled=false
+primitive guests ocf:heartbeat:IPaddr2 params ip=10.99.7.1 cidr_netmask=24 nic=guests op monitor interval=1s
+`;
+
+describe.skipIf(reason)("Debian's agents at their defaults", () => {
+  const cluster = new NamespaceCluster();
+  const machineOf = async (id: string) => cluster.machine((await cluster.holderOf(id)) ?? '');
+  const failed = async () => (await cluster.status()).failures.map(({ resource }) => resource);
+
+  beforeAll(async () => {
+    await cluster.open(2);
+    // A bridge that has lost its last port has no carrier, like one whose guests are yet to start.
+    const bridge = `ip link add guests up type bridge; ip link add port up master guests type veth; ip link del port`;
+    for (const machine of cluster.machines) await machine.script(bridge);
+    await cluster.configure(`${baseConfiguration(cluster)}${RESOURCES}`);
+    await cluster.settled();
+  });
+
+  afterAll(() => cluster.close());
+
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(cluster.logs());
+  });
+
+  test('a resource without a monitor is recovered, unless its monitor is disabled', async () => {
+    for (const id of ['plain', 'unwatched']) await (await machineOf(id)).exec('rm', `/run/${id}.state`);
+    await until('the restart', 40_000, async () =>
+      (await (await machineOf('plain')).script('ls /run')).includes('plain.state'),
+    );
+    expect(await failed()).toEqual(['plain']);
+  });
+
+  test('an address of IPaddr2 leaves a node whose link is lost', async () => {
+    const first = await machineOf('vip');
+    await first.exec('ip', 'link', 'set', 'eth2', 'down');
+    await until(
+      'the move',
+      20_000,
+      async () => ![undefined, first.name].includes(await cluster.holderOf('vip')),
+    );
+    const { failures } = await cluster.status();
+    expect(JSON.stringify(failures)).toContain('the interface eth2 is down');
+    expect(await failed()).not.toContain('guests');
+  });
+});
