@@ -29,6 +29,8 @@ export function lossOf(loss: LossForecast): string {
   if (costsNeededQuorum(loss))
     return `A failure of ${member} would leave the other nodes without quorum${exceptionOf(loss)}.`;
   if (stops.length === 0) return `All running resources would survive a failure of ${member}.`;
+  if (stops.every(({ failsCheck }) => failsCheck))
+    return `If ${member} fails, ${listed(stops.map(({ resource }) => resource))} can move only to a node with a failing check.`;
   const stopped = stops.filter(({ unpromoted }) => !unpromoted).map(({ resource }) => resource);
   const demoted = stops
     .filter((each) => each.unpromoted && !each.blocksWrites)

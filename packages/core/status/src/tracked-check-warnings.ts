@@ -60,7 +60,7 @@ export function trackedCheckLosses(
         continue;
       losses.set(last.name, [
         ...(losses.get(last.name) ?? []),
-        { resource: id, lacksReadyNode: true, reason },
+        { resource: id, lacksReadyNode: true, failsCheck: true, reason },
       ]);
     }
   }

@@ -174,6 +174,8 @@ export interface LostService {
   readonly prefersAvailability?: true;
   /** Set if a node could take it over, but is not ready to. A failover would try that node all the same. */
   readonly lacksReadyNode?: true;
+  /** Set if it would move, but only to a node on which a check that it tracks is failing. */
+  readonly failsCheck?: true;
   /** The reason, for each node, that the resource cannot run there. */
   readonly reason?: string;
   readonly reasonParts?: ReasonParts;
