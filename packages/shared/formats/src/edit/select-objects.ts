@@ -157,7 +157,7 @@ function globMatcher(selector: string): (id: string) => boolean {
   if (!/[*?]/.test(selector)) return (id) => id === selector;
   const parts = selector
     .split(/([*?])/)
-    .map((part) => (part === '*' ? '.*' : part === '?' ? '.' : part.replace(/[\\^$.+()[\]{}|]/g, '\\$&')));
+    .map((part) => (part === '*' ? '.*' : part === '?' ? '.' : RegExp.escape(part)));
   const expression = new RegExp(`^${parts.join('')}$`, 's');
   return (id) => expression.test(id);
 }

@@ -129,7 +129,7 @@ export function redactOutput(text: string, secrets: Iterable<string>): string {
  */
 export function textRedactor(secrets: Iterable<string>, hidden = HIDDEN_VALUE): (text: string) => string {
   const patterns = formsOf(secrets).map((form) => {
-    const escaped = form.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+    const escaped = RegExp.escape(form);
     // In JSON, a word may follow the letter of an escape such as `\n`, and the number after a key must stay a number.
     return form.length < DISTINCT_LENGTH || /^\d+$/.test(form)
       ? new RegExp(`(?:(?<![A-Za-z0-9]|": ?)|(?<=\\\\[nrt]))${escaped}(?![A-Za-z0-9])`, 'g')

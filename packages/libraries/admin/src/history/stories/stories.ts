@@ -208,6 +208,6 @@ export function isAbout(event: HistoryEvent, { resources, nodes }: Subject): boo
  * Builds a regular expression for a whole name: `web` matches in `web:1` and `web-podman-1`, but not in `web-backup`.
  */
 function wholeName(name: string): RegExp {
-  const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const escaped = RegExp.escape(name);
   return new RegExp(`(^|[^\\w.-])${escaped}(${BUNDLE_PART_SUFFIX})?($|[^\\w.-]|\\.($|[^\\w]))`);
 }
