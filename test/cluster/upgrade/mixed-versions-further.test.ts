@@ -103,8 +103,12 @@ for (const { name, id, database, server } of DATABASES) {
       const writer = databases.startWriter(writes);
       onTestFinished(() => writer.stop());
       await until('writes', 30_000, () => writes.length > 0);
-      for (const { name: node } of cluster.machines)
-        if (node !== primary.name) await primary.holdfast(`node standby ${node} --wait 2min`);
+      const [first, last] = cluster.machines.filter((each) => each !== primary).map((each) => each.name);
+      await primary.holdfast(`node standby ${first} --wait 2min`);
+      // The released command line cannot consent, so the daemon refuses it.
+      await expect(primary.holdfast(`node standby ${last}`)).rejects.toThrow('CONSENT_REQUIRED');
+      const current = `HOLDFAST_SOCKET=${primary.socket} ${join(ROOT, 'packages/cli/dist/bundle/holdfast')}`;
+      await primary.script(`${current} node standby ${last} --accept waiting-writes --wait 2min`);
       const count = writes.length;
       await pause(10_000);
       expect(writes).toHaveLength(count);

@@ -122,7 +122,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression(WITNESS, 'stored.every((body) => body !== undefined && body !== OPEN)', 'true'),
     ],
     finding: RUNS_TWICE,
-    seed: 113,
+    seed: 32,
   },
   'stale-ticket': {
     patches: [expression('core/node/src/tickets/ticket-revoker.ts', '!isVouchedFor', 'false')],
@@ -252,7 +252,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S[12]-/,
-    seed: 74,
+    seed: 128,
   },
   'inherited-instances': {
     patches: [expression('core/operations/src/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],
@@ -268,7 +268,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S1-ticket: .* released/,
-    seed: 105,
+    seed: 13,
   },
   'stop-all-lost-node': {
     patches: [expression('core/node/src/shutdown-controller.ts', 'reported ?? this.#unconfirmed()', '[]')],
@@ -319,6 +319,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: RUNS_TWICE,
-    seed: 25,
+    seed: 10,
   },
 };
