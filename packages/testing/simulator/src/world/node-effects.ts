@@ -81,6 +81,8 @@ export class NodeEffects {
         // An error boundary keeps the daemon running, but what it catches is still a bug.
         if (output.record.event === 'part-failed')
           this.#world.checkers.report('assertion', `${host.name}: ${output.record.fields.stack}`);
+        if (output.record.event === 'unsettled')
+          this.#world.checkers.report('assertion', `${host.name}: ${output.record.message}`);
         this.#world.checkers.progress.logged(output.record, this.#world.queue.nowMs);
         for (const listener of this.#world.logListeners) listener(host.name, output.record);
         return;
