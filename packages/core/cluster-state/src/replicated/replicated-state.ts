@@ -26,6 +26,7 @@ import {
 import { nodeAttributeChange } from './node-attribute-change.ts';
 import { addMember, invite, moveNode, removeMember, setVote } from './node-list-entries.ts';
 import { commonFeatureLevel } from './node-record.ts';
+import { STOPPED_HOLDER_LEVEL } from './retired-resources.ts';
 import { setLocks } from './shutdown-locks.ts';
 import { applyTicketChange } from './site-tickets.ts';
 import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
@@ -178,6 +179,8 @@ export class ReplicatedState extends StateFields {
         return DONE;
       case 'release':
         for (const ownershipRecord of command.holdings) this.ownershipRecords.remove(ownershipRecord);
+        if (command.evidence === 'stopped' && this.featureLevel >= STOPPED_HOLDER_LEVEL)
+          this.retired.stopped(command.holdings);
         return DONE;
       case 'proof':
         return applyConfirmation(this, index, command);

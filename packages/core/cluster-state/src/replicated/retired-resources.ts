@@ -18,6 +18,9 @@ import { definitionsOf, serviceKeys, strongKeys } from './service-identity.ts';
  */
 const UNHELD = { retirements: 32, definitions: 500 } as const;
 
+/** Lowest feature level at which a stop ends an owner's hold on a superseded definition. */
+export const STOPPED_HOLDER_LEVEL = 11;
+
 /** The parts of the replicated state that show which nodes may still run a definition. */
 export interface Ownership {
   readonly ownershipRecords: OwnershipRecords;
@@ -90,6 +93,16 @@ export class RetiredResources {
     if (kept.length !== known.length || kept.some((each, at) => each !== known[at])) this.restore(kept);
   }
 
+  /** Records confirmed stops. If such an owner starts the instance again, it does so with the present definition. */
+  stopped(records: readonly OwnershipRecord[]): void {
+    const hasStopped = (holder: OwnershipRecord) => records.some((each) => isSame(each, holder));
+    this.#retirements = this.#retirements.map((each) =>
+      each.holders?.some(hasStopped)
+        ? { ...each, holders: each.holders.filter((holder) => !hasStopped(holder)) }
+        : each,
+    );
+  }
+
   /** Returns a copy as it would be after a change, for a preview. */
   after(before: Configuration, after: Configuration, ownership: Ownership): RetiredResources {
     const next = new RetiredResources();
@@ -120,11 +133,11 @@ function ownershipRecordsOf(
 ): OwnershipRecord[] {
   const all = ownershipRecords.of(definition);
   if (owners === undefined) return all;
-  return all.filter(({ instance, node, incarnation }) =>
-    owners.some(
-      (each) => each.instance === instance && each.node === node && each.incarnation === incarnation,
-    ),
-  );
+  return all.filter((record) => owners.some((each) => isSame(each, record)));
+}
+
+function isSame(a: OwnershipRecord, b: OwnershipRecord): boolean {
+  return a.instance === b.instance && a.node === b.node && a.incarnation === b.incarnation;
 }
 
 function absentOwners(definition: Definition, { ownershipRecords, members }: Ownership): OwnershipRecord[] {

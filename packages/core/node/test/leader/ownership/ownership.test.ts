@@ -352,3 +352,29 @@ test('each time that a second instance is found on a node gives a warning with i
   expect(warnings).toHaveLength(2);
   expect(warnings[0]?.key).not.toBe(warnings[1]?.key);
 });
+
+describe('the former parameters of a resource that was changed while its node was away', () => {
+  const address = (id: string, ip: string) => `primitive ${id} ocf:test:Address params ip=${ip}`;
+  function changedDuringAbsence(): CrmCluster {
+    const cluster = new CrmCluster(`${UNFENCED}\n${address('a', '192.0.2.1')}\n${ON_N3('a')}`);
+    cluster.isolate('n3');
+    cluster.run(15_000);
+    cluster.load(address('a', '192.0.2.2'));
+    return cluster;
+  }
+
+  test('start nowhere while it is away', () => {
+    const cluster = changedDuringAbsence();
+    cluster.load(address('b', '192.0.2.1'), 3000);
+    expect(cluster.where('b')).toEqual([]);
+  });
+
+  test('are free once the node has restarted the resource', () => {
+    const cluster = changedDuringAbsence();
+    cluster.cuts.clear();
+    cluster.run(10_000);
+    expect(cluster.takeOperations().slice(-2)).toEqual(['n3 stop a', 'n3 start a']);
+    cluster.load(address('b', '192.0.2.1'), 3000);
+    expect(cluster.where('b')).toHaveLength(1);
+  });
+});
