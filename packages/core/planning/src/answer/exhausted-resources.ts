@@ -7,6 +7,7 @@ import {
   nodeProblem,
   type PolicyResult,
   type ResourceInstance,
+  Role,
   SAME_OUTAGE_SECONDS,
 } from '@holdfast/policy-engine';
 import { parseStreak, streakAttribute } from '../restart-rule.ts';
@@ -19,6 +20,8 @@ export interface Exhaustion {
   readonly nodes: readonly string[];
   /** The nodes on which it last failed well before its newest streak began. Its group may have to move there. */
   readonly earlier: readonly string[];
+  /** The other nodes on which it has failed. It can start there only if the resources that it runs with move too. */
+  readonly elsewhere?: readonly string[];
 }
 
 /**
@@ -71,13 +74,18 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
     );
     const outageSeconds = Math.max(...beganMs) / 1000 - SAME_OUTAGE_SECONDS;
     // A node without a fail count is banned by a probe, which has found that it lacks the software.
-    const earlier = bans.flatMap(({ node, sources }) => {
-      const isBarred =
-        sources.some((source) => FAILURE_SOURCES.has(source)) && !sources.includes(STOP_FAILED);
-      return isBarred && (failedAt.get(node) || outageSeconds) < outageSeconds ? node : [];
-    });
-    if (eligible.length + earlier.length > 0)
-      found[resource] = { nodes: eligible.map(({ node }) => node), earlier };
+    const barred = bans.filter(
+      ({ node, sources }) =>
+        sources.some((source) => FAILURE_SOURCES.has(source)) &&
+        !sources.includes(STOP_FAILED) &&
+        failedAt.get(node),
+    );
+    const earlier = barred.flatMap(({ node }) => ((failedAt.get(node) ?? 0) < outageSeconds ? node : []));
+    const elsewhere = barred
+      .filter((each) => !eligible.includes(each) && awaitsOnlyPartners(state, each))
+      .map(({ node }) => node);
+    const candidates = eligible.length > 0 ? eligible.map(({ node }) => node) : elsewhere;
+    if (candidates.length + earlier.length > 0) found[resource] = { nodes: candidates, earlier, elsewhere };
   }
   const retried = explanation.flatMap(({ resource, nodes }) => {
     const instance = instances.get(resource);
@@ -97,6 +105,24 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
 }
 
 type ExplainedNodes = PolicyResult['explanation'][number]['nodes'];
+
+/** Returns whether, apart from its failures, only partners that run on other nodes keep a resource off this one. */
+function awaitsOnlyPartners({ colocations }: PolicyResult['state'], { sources }: NodeBans): boolean {
+  const isServed = ({ score, primary, primaryRole }: (typeof colocations)[number]) =>
+    score > 0 &&
+    primary
+      .primitives()
+      .some(
+        ({ assignedTo, nextRole }) =>
+          assignedTo && (primaryRole !== Role.promoted || nextRole === primaryRole),
+      );
+  return sources.every(
+    (source) =>
+      FAILURE_SOURCES.has(source) ||
+      source === '#group-members' ||
+      colocations.some((each) => each.id === source && isServed(each)),
+  );
+}
 
 function lacksOnlyPartner(
   { colocations }: PolicyResult['state'],

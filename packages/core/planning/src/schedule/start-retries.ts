@@ -2,8 +2,11 @@ import type { Log, ReadOnlyNode, ReportRegistry } from '@holdfast/cluster-state'
 import { type ClusterInformation, ownershipSubject } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../answer/policy-answer.ts';
-import { parseStreak, remainingMs, streakAttribute, waitMs } from '../restart-rule.ts';
+import { parseStreak, remainingMs, type Streak, streakAttribute, waitMs } from '../restart-rule.ts';
 import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
+
+/** After this number of retries, a start is worth one more move of the resources that it runs with. */
+const PATIENT_RETRIES = 3;
 
 interface Retry {
   /** Time of the next attempt; undefined while maintenance forbids one. */
@@ -12,6 +15,8 @@ interface Retry {
   nodes: readonly string[];
   /** The nodes that have not been tried in this outage. They get one attempt at once, as in any failover. */
   untried: readonly string[];
+  /** The nodes on which it has failed in this outage, and to which other resources would have to move for it. */
+  elsewhere: readonly string[];
   /** How many retries in a row were skipped, and why the last one was. */
   skips: number;
   obstacle?: string | undefined;
@@ -52,7 +57,8 @@ export interface RetryPlanner {
  * Retries a resource that has failed on every eligible node, or a clone instance that has failed on its own, when
  * `restart-rule.ts` allows it. The cause is often external and brief, such as a name server or disk outage, and should not need an
  * operator. Failures are cleared only on nodes where the policy engine predicts that the start disrupts no other
- * resource, apart from one attempt on each node whose failure precedes the outage.
+ * resource, apart from one attempt on each node whose failure precedes the outage, and one on each other node once
+ * the harmless retries have kept failing.
  */
 export class StartRetries {
   readonly #context: ReadOnlyNode;
@@ -71,24 +77,34 @@ export class StartRetries {
     const before = this.#retries;
     this.#simulation = undefined;
     this.#retries = new Map();
-    for (const [id, { nodes, earlier }] of Object.entries(exhausted)) {
+    for (const [id, { nodes, earlier, elsewhere = [] }] of Object.entries(exhausted)) {
       const known = before.get(id);
       const isPending = known?.dueAtMs !== undefined;
       const leftMs = this.#remainingMs(id, nodes, isPending);
       if (leftMs === undefined) continue;
-      const untried = isPending ? known.untried : earlier;
+      const overdue = () => this.#overdue(id, { nodes, elsewhere, skips: 0 });
+      const untried = isPending ? known.untried : earlier.length > 0 ? earlier : overdue();
       const dueAtMs = untried.length > 0 ? nowMs : Math.max(nowMs + leftMs, known?.dueAtMs ?? 0);
-      this.#retries.set(id, { skips: 0, ...known, dueAtMs, nodes, untried });
+      this.#retries.set(id, { skips: 0, ...known, dueAtMs, nodes, untried, elsewhere });
     }
+  }
+
+  /** Returns the nodes that get their one further attempt. The streaks record it, so it outlasts a leader. */
+  #overdue(id: string, { nodes, elsewhere, skips }: Pick<Retry, 'nodes' | 'elsewhere' | 'skips'>): string[] {
+    const retriesOn = (node: string) => this.#streakOn(id, node)?.retries;
+    const retries = skips + Math.max(0, ...[...nodes, ...elsewhere].map((node) => retriesOn(node) ?? 0));
+    return retries < PATIENT_RETRIES ? [] : elsewhere.filter((node) => retriesOn(node) === 0);
+  }
+
+  #streakOn(id: string, node: string): Streak | undefined {
+    return parseStreak(this.#planner.reports.get(node)?.attributes[streakAttribute(id)]);
   }
 
   /** A failed probe and a node older than 0.13.0 begin no streak. The wait then begins when the failure is seen. */
   #remainingMs(id: string, nodes: readonly string[], hasBegun = false): number | undefined {
     const { replica, wallMs } = this.#context;
     const none = { failures: 0, retries: 0, beganMs: 0, lastMs: hasBegun ? 0 : wallMs };
-    const streaks = nodes.map(
-      (node) => parseStreak(this.#planner.reports.get(node)?.attributes[streakAttribute(id)]) ?? none,
-    );
+    const streaks = nodes.map((node) => this.#streakOn(id, node) ?? none);
     const all = streaks.length > 0 ? streaks : [none];
     const merged = {
       ...(all[0] ?? none),
@@ -186,6 +202,8 @@ export class StartRetries {
           ? `it would stop or move ${[...disrupted].join(', ')}`
           : 'another condition prevents it from starting';
       const skipped = { failures: 0, retries: ++retry.skips };
+      // The next retry counts too, since it would be skipped again.
+      retry.untried = this.#overdue(resource, { ...retry, skips: retry.skips + 1 });
       retry.dueAtMs = nowMs + (waitMs(this.#context.replica.facts, resource, 'retry', skipped) ?? NEVER);
       this.#planner.log(
         'info',
