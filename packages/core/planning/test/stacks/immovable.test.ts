@@ -245,3 +245,38 @@ test('a service stays in standby beside a group whose recovery a broken agent bl
   standby(cluster, 'n1');
   expect(cluster.where('web')).toEqual(['n1']);
 });
+
+test.each([
+  ['a cloned group', `${monitored('fs')}\n${monitored('web')}\ngroup copy fs web\nclone webs copy`],
+  ['a clone', cloned('web')],
+])('a service moves when the instance of %s beside it cannot be restarted', (_, text) => {
+  const cluster = new StackCluster(`${on('disk', 'n3')}\n${text}\norder later Mandatory: disk webs
+${on('address', 'n1')}\ncolocation with inf: address webs`);
+  cluster.loseUnfenced('n3');
+  cluster.crash('n1', 'web');
+  cluster.run(8000);
+  expect([cluster.where('web'), cluster.where('address')]).toEqual([['n2', 'n3'], ['n2']]);
+});
+
+test('a service leaves a node in standby once the colocated provider of a lost instance has crashed', () => {
+  const cluster = new StackCluster(`${on('disk', 'n1')}\n${monitored('db')}\ncolocation with inf: db disk
+${cloned('web')}\norder later Mandatory: db webs`);
+  cluster.loseUnfenced('n3');
+  standby(cluster, 'n1');
+  expect(cluster.where('disk')).toEqual(['n1']);
+  cluster.crash('n1', 'db');
+  cluster.run(8000);
+  expect([cluster.where('disk'), cluster.where('db')]).toEqual([['n2'], ['n2']]);
+});
+
+test('the dependents of a group keep running while its last member blocks the recovery of an earlier one', () => {
+  const cluster = withBroken(
+    `${monitored('fs')}\n${monitored('db')}\ngroup shop fs db\nlocation home shop 100: n2
+${cloned('web')}\norder later Mandatory: shop webs\n${on('mail', 'n1')}`,
+    'n2 db',
+  );
+  cluster.crash('n2', 'fs');
+  cluster.run(3000);
+  standby(cluster, 'n1');
+  expect(cluster.where('web')).toEqual(['n2', 'n3']);
+});

@@ -203,13 +203,18 @@ function applyWithClone(
     for (const instance of clone.children) {
       // A group instance whose members are on different nodes has no single node, so it is skipped.
       const node = homeOf(instance);
-      if (node !== undefined && !isBlocked(instance))
+      if (node !== undefined && !isBlocked(instance) && !lacksMember(instance))
         nodes.unshift({ node, score: instance.allowed.score(node.index) });
     }
     intersectNodes(state, dependent, colocation, nodes, false);
     return;
   }
   for (const instance of clone.children) applyColocation(state, dependent, instance, colocation);
+}
+
+/** Returns whether an obstacle keeps a member of a cloned group down, while the earlier ones run. */
+function lacksMember({ children }: ResourceInstance): boolean {
+  return children.some(({ startHold, assignedTo }) => startHold !== undefined && assignedTo === undefined);
 }
 
 /** Unassigns an instance that lacks the partner that a mandatory colocation requires on its node. */

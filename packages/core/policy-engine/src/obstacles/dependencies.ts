@@ -129,10 +129,13 @@ export class Dependencies {
   }
 
   /** Returns the services with what they need, what those need, and so on. */
-  closureOf(services: Iterable<Service>, counts: (need: Need) => boolean = () => true): ReadonlySet<Service> {
+  closureOf(
+    services: Iterable<Service>,
+    counts: (need: Need, dependent: Service) => boolean = () => true,
+  ): ReadonlySet<Service> {
     const found = new Set(services);
     for (const each of found)
-      for (const need of this.needsOf(each)) if (counts(need)) found.add(need.provider);
+      for (const need of this.needsOf(each)) if (counts(need, each)) found.add(need.provider);
     return found;
   }
 }

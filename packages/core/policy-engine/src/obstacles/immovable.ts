@@ -58,6 +58,14 @@ export function findImmovable(
     ...staying.keys(),
     ...dependencies.services.filter((each) => stops.blocksRecoveryOf(each)),
   ]);
+  for (const service of candidates) {
+    const need = dependencies.needsOf(service).find((each) => stops.isShielded(each));
+    if (need && !staying.has(service) && mayRunOn(service, workingNode(service) as NodeInstance))
+      staying.set(service, {
+        reason: describeNeed(need, anchored.get(need.provider) ?? ''),
+        isUnderPressure: true,
+      });
+  }
   const reasons = new Map(anchored);
   for (let size = -1; size < staying.size + reasons.size;) {
     size = staying.size + reasons.size;
@@ -95,16 +103,26 @@ function anchorProviders(
   dependencies: Dependencies,
   reasons: Map<Service, string>,
   needs: readonly Need[],
-  { instance }: Service,
+  service: Service,
   reason: string,
 ): void {
-  const isNew = ({ provider }: Need) => !reasons.has(provider);
-  const providers = needs.filter(isNew).map(({ provider }) => provider);
-  for (const each of dependencies.closureOf(providers, isNew))
+  const { instance } = service;
+  const counts = (need: Need, dependent: Service) =>
+    !reasons.has(need.provider) && !hasParted(need, dependent);
+  const providers = needs.filter((need) => counts(need, service)).map(({ provider }) => provider);
+  for (const each of dependencies.closureOf(providers, counts))
     reasons.set(
       each,
       each.instance === instance ? reason : `${instance.configured.id} depends on it: ${reason}`,
     );
+}
+
+/** Returns whether a service has left the one that it is colocated with, and will not return to its node. */
+function hasParted({ provider, dependency }: Need, dependent: Service): boolean {
+  const node = workingNode(provider);
+  if (dependency.kind !== 'colocation' || node === undefined || !dependent.instance.managed) return false;
+  if (isActive(dependent)) return !dependency.isByAttribute && !dependent.instance.runningOn.includes(node);
+  return !isUnaccounted(dependent) && !mayRunOn(dependent, node);
 }
 
 function asStranded(

@@ -74,6 +74,15 @@ export class InevitableStops {
     );
   }
 
+  /** Returns whether a need concerns a failed member of a group whose last member cannot be stopped, and may work. */
+  isShielded({ provider, dependency }: Need): boolean {
+    if (!dependency.provider.isGroup || !this.blocksRecoveryOf(provider)) return false;
+    const last = this.#circumstances.dependencies.servicesOf(dependency.provider).at(-1);
+    return (
+      last !== undefined && this.#unstoppable.has(last) && (!last.instance.managed || !!workingNode(last))
+    );
+  }
+
   #isToldToEnd(service: Service): boolean {
     const { state, anchored } = this.#circumstances;
     if (state.options.stopAllResources || (isDisabled(service) && !anchored.has(service))) return true;
@@ -85,7 +94,8 @@ export class InevitableStops {
 
   #losesProvider(service: Service, ending: ReadonlyMap<Service, true>): boolean {
     const { dependencies } = this.#circumstances;
-    const isLost = (need: Need) => this.#ends(need.provider, ending) && !this.#returns(need, service, ending);
+    const isLost = (need: Need) =>
+      this.#ends(need.provider, ending) && !this.isShielded(need) && !this.#returns(need, service, ending);
     return (
       dependencies.needsOf(service).some(isLost) ||
       dependencies.of(service).some((each) => this.#losesClone(each, ending))
