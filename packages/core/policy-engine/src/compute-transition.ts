@@ -30,7 +30,7 @@ import { hasCompetition, unplaceWaitingCompetitors } from './obstacles/waiting-c
 import { applyOrderings } from './orderings/apply-orderings.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
 import { costlyBans } from './review/costly-bans.ts';
-import { requestFollowUp } from './review/follow-ups.ts';
+import { idleDependents, isCalmer, strandedInstances } from './review/wasted-capacity.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
 import { unpackAbsentNodes } from './unpack/absent-nodes.ts';
@@ -40,13 +40,12 @@ import { unpackRestrictions } from './unpack/restrictions.ts';
 
 /** Computes the next transition (placement and action graph) from configuration and status. It is a pure function. */
 export function computeTransition(input: ClusterInformation, options: ComputeOptions = {}): PolicyResult {
-  let plan = computeOnce(input, options, { lifted: new Set() });
+  let plan = computePacked(input, options, new Set());
   for (;;) {
     const { lifted } = plan.corrections;
     const plans = new Map<string, Plan>();
     const without = (keys: readonly string[]): Plan => {
-      const known =
-        plans.get(keys.join()) ?? computeOnce(input, options, { lifted: new Set([...lifted, ...keys]) });
+      const known = plans.get(keys.join()) ?? computePacked(input, options, new Set([...lifted, ...keys]));
       plans.set(keys.join(), known);
       return known;
     };
@@ -59,12 +58,37 @@ export function computeTransition(input: ClusterInformation, options: ComputeOpt
   return (unmoved.size === 0 ? plan : computeOnce(input, options, { ...plan.corrections, unmoved })).result;
 }
 
+/** Each further run can strand other instances, but costs as much as the first. */
+const MAX_REPACKINGS = 3;
+
+/** Plans again where the greedy assignment has wasted capacity, or has moved a service for nothing. */
+function computePacked(
+  input: ClusterInformation,
+  options: ComputeOptions,
+  lifted: ReadonlySet<string>,
+): Plan {
+  let plan = computeOnce(input, options, { lifted });
+  if (!protectsProviders(plan.state)) return plan;
+  for (let round = 0; round < MAX_REPACKINGS; round++) {
+    const stranded = plan.state.stranded.union(new Set(strandedInstances(plan.state)));
+    if (stranded.size === plan.state.stranded.size) break;
+    plan = computeOnce(input, options, { ...plan.corrections, stranded });
+  }
+  const idle = new Set(idleDependents(plan.state));
+  const trial = idle.size > 0 ? computeOnce(input, options, { ...plan.corrections, idle }) : undefined;
+  return trial && isCalmer(trial.state, plan.state) ? trial : plan;
+}
+
 /** What earlier runs of the engine on the same input have found. */
 interface Corrections {
   /** The keys of the bans for crash loops and unready nodes that would cost a service. */
   readonly lifted: ReadonlySet<string>;
   /** The ids of the instances whose nodes are fenced, because a ticket cannot be given up otherwise. */
   readonly stuck?: ReadonlySet<string>;
+  /** The ids of the instances whose providers must be placed before them. */
+  readonly stranded?: ReadonlySet<string>;
+  /** The ids of the dependents whose preferences do not count, because they stay down in any case. */
+  readonly idle?: ReadonlySet<string>;
   /** The ids of resources that must not live-migrate, regardless of `allow-migrate`. */
   readonly unmoved?: ReadonlySet<string>;
 }
@@ -77,10 +101,12 @@ interface Plan {
 }
 
 function computeOnce(input: ClusterInformation, options: ComputeOptions, corrections: Corrections): Plan {
-  const { lifted, unmoved } = corrections;
+  const { lifted, unmoved, stranded, idle } = corrections;
   const context = unpackInput(input, options);
   const { state } = context;
   for (const resource of state.allResources) if (unmoved?.has(resource.id)) resource.allowMigrate = false;
+  if (idle) for (const resource of state.allResources) resource.drawsInVain = idle.has(resource.id);
+  if (stranded) state.stranded = stranded;
   state.recordScores = options.scores ?? true;
   applyHealth(state);
   unpackConstraints(state);
@@ -118,7 +144,6 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
   applyOrderings(state, dependencies);
-  if (dependencies || state.avoidsNeedlessStops) requestFollowUp(state);
   scheduleStrayStops(state);
   const decisions = summarise(state);
   createNotifications(state);

@@ -19,6 +19,7 @@ export { UNREADY_SOURCE } from './node-criteria/readiness-bans.ts';
 export { type Ban, type ClusterReading, readBans, readCluster } from './read-cluster.ts';
 export { type Prerequisite, readStartRules, type StartRules } from './read-start-rules.ts';
 export * from './result.ts';
+export { isProvisional } from './review/provisional-plan.ts';
 export * from './state/index.ts';
 export { actionDigest } from './steps/digests.ts';
 export { failCount } from './steps/fail-counts.ts';

@@ -9,6 +9,7 @@ import {
   FAILURE_SOURCES,
   FENCING_OPERATIONS,
   type InstanceState,
+  isProvisional,
   keptInPlace,
   type NodeModes,
   type PolicyResult,
@@ -21,6 +22,8 @@ import { fenceBans } from './fence-bans.ts';
 /** The part of a policy result that the node needs. */
 export interface PolicyAnswer {
   readonly graph: ActionGraph;
+  /** Whether the result of the graph may allow a start or a promotion that it does not contain. Default: false. */
+  readonly isProvisional?: boolean;
   /** One line per decision for logs and status. */
   readonly summary: readonly string[];
   /** Resource or instance id -> why it is stopped or blocked. */
@@ -107,6 +110,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
   const fenced = fenceReasons(result);
   return {
     graph: result.graph,
+    isProvisional: isProvisional(result.state),
     summary: result.decisions.map(describeDecision),
     reasons,
     unplaced,

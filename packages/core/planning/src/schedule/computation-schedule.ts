@@ -246,8 +246,12 @@ export class TransitionSchedule {
       this.#recheckAtMs = Math.min(this.#recheckAtMs, nowMs + Math.max(1000, byMs - wallMs));
   }
 
-  /** Handles a finished transition. `isRemoving`: whether a deleted resource still ran when it was computed. */
-  finished({ complete, hadActions, progress }: TransitionOutcome, isRemoving: boolean): void {
+  /** Handles a finished transition. `isProvisional`: whether its success can allow further actions. */
+  finished({ complete, hadActions, progress }: TransitionOutcome, isProvisional: boolean): void {
+    if (complete && isProvisional && progress > 0) {
+      this.#outdated = true;
+      this.causes.note('the previous transition has prepared further actions', 'operation');
+    }
     if (this.#current.walks.length === 0) {
       this.#lookaheadAtMs = NEVER;
       this.#lookaheadDelayMs = LOOKAHEAD_DELAY_MS;
@@ -259,8 +263,6 @@ export class TransitionSchedule {
     if (complete) {
       this.#runsWithoutProgress = 0;
       if (hadActions) this.#current.refused.clear();
-      // A resource that was stopped because it depended on a deleted one may now start again.
-      if (isRemoving && progress > 0) this.#outdated = true;
       return;
     }
     this.#outdated = true;

@@ -99,6 +99,50 @@ describe('a start retry', () => {
     expect(world.takeOperations()).toEqual([`${home} start web`]);
   });
 
+  test.each([
+    ['a group', 'group g db web'],
+    ['a colocation', 'colocation c inf: web db'],
+  ])('moves the healthy part of %s to a repaired node after three failures in place', (_what, text) => {
+    const world = broken(text);
+    const repaired = NAMES.find((name) => !world.where('db').includes(name)) ?? '';
+    world.faults.delete(`${repaired} start web`);
+    world.run(75_000);
+    expect([world.where('db'), world.where('web')]).toEqual([[repaired], [repaired]]);
+  });
+
+  test('interrupts the healthy part of a group for only one further attempt on each node', () => {
+    const world = broken('group g db web');
+    world.run(75_000);
+    expect(world.takeOperations().filter((line) => line.endsWith('start db'))).toHaveLength(2);
+    world.run(400_000);
+    expect(world.takeOperations().filter((line) => line.endsWith(' db'))).toEqual([]);
+  });
+
+  test('fetches a provider that has left the only node of the failed resource', () => {
+    const world = new CrmCluster(`${DEFAULTS}\nproperty placement-strategy=utilization`);
+    world.load('node n1 utilization cpu=1\nnode n2 utilization cpu=2\nnode n3 utilization cpu=2', 1000);
+    world.faults.set('n3 start web', 1);
+    const sized = (id: string) => `${service(id)} utilization cpu=1`;
+    world.load(
+      `${sized('db')}\n${sized('web')}\ncolocation c inf: web db\nlocation l db 100: n2
+location m web -inf: n2`,
+      5000,
+    );
+    expect(world.where('db')).toEqual(['n2']);
+    world.faults.clear();
+    world.run(75_000);
+    expect([world.where('db'), world.where('web')]).toEqual([['n3'], ['n3']]);
+  });
+
+  test('that succeeds on a node from which a dependent is banned is followed by a move', () => {
+    const world = broken(`${service('mail')}\ngroup g db web\ncolocation c inf: mail g
+location l mail rule -inf: #uname ne n1`);
+    expect(world.where('db')).not.toEqual(['n1']);
+    world.faults.clear();
+    world.run(10_000);
+    expect(world.where('mail')).toEqual(['n1']);
+  });
+
   test("takes its group's address along to the node that has been repaired", () => {
     const address = 'primitive ip ocf:heartbeat:IPaddr2 params ip=192.0.2.10';
     const world = new CrmCluster(DEFAULTS);

@@ -6,6 +6,7 @@ import { assignClone } from './clone.ts';
 import { assignGroup } from './group.ts';
 import { assignLongChain } from './long-colocation-chain.ts';
 import { assignPrimitive } from './primitive.ts';
+import { providersFirst } from './provider-room.ts';
 import { sortForPlacement } from './sort-resources.ts';
 import { resetCapacities } from './utilization.ts';
 
@@ -20,7 +21,7 @@ export function assignResources(state: ClusterState): void {
       assign(state, resource, resource.partialMigrationTarget, true);
     }
   }
-  for (const resource of state.resources) {
+  for (const resource of state.stranded.size > 0 ? providersFirst(state) : state.resources) {
     if (resource.isRemoteConnection) continue;
     assignLongChain(state, assign, resource);
     assign(state, resource, undefined, true);

@@ -12,7 +12,7 @@ import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { addDependentScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
 import { type Assign, assignTo, recordScores, recordUtilization } from './node-assignment.ts';
-import { leaveRoomForProviders } from './provider-room.ts';
+import { banWithoutProvider } from './provider-room.ts';
 import { compareNodes, sortedNodes } from './sort-nodes.ts';
 import { banInsufficientCapacity } from './utilization.ts';
 
@@ -34,7 +34,7 @@ export function assignPrimitive(
   if (resource.assigning) return undefined;
   resource.assigning = true;
   applyColocations(state, assign, resource);
-  leaveRoomForProviders(state, resource);
+  banWithoutProvider(state, resource);
   const { options } = state;
   if (resource.nextRole === Role.stopped) {
     adjustScoreEverywhere(state, resource, -INFINITY_SCORE, 'target-role');

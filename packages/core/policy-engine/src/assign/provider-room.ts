@@ -1,10 +1,11 @@
 import { INFINITY_SCORE } from '@holdfast/model';
 import type { Dependencies } from '../obstacles/dependencies.ts';
-import { isDisabled, mayRunOn, type Service } from '../obstacles/services.ts';
+import type { Service } from '../obstacles/services.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { NodeTable } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
+import { adjustScoreEverywhere } from '../steps/locations.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
 import { colocationsOf } from './colocation-lists.ts';
@@ -13,10 +14,10 @@ import { hasRoomFor, mandatorySet } from './utilization.ts';
 /** Limit on the services that are followed from one instance, since long chains would take quadratic time. */
 const MAX_FOLLOWED = 100;
 
-/** Records what each instance that needs capacity starts after, directly or not. */
+/** Records what each instance starts after, directly or not. */
 export function noteOrderedProviders(state: ClusterState, dependencies: Dependencies): void {
   for (const service of dependencies.services) {
-    if (service.isRole || service.instance.utilization.size === 0) continue;
+    if (service.isRole) continue;
     const providers = singleProvidersOf(service, dependencies);
     if (providers.length > 0) state.orderedProviders.set(service.instance, providers);
   }
@@ -38,26 +39,44 @@ function singleProvidersOf(first: Service, dependencies: Dependencies): Resource
   return [...found];
 }
 
-/** Bans a resource from the last node with room for something that it starts after. Neither would run otherwise. */
-export function leaveRoomForProviders(state: ClusterState, resource: ResourceInstance): void {
-  for (const provider of state.orderedProviders.get(resource) ?? []) {
-    const parts = provider.primitives().map((instance) => ({ instance, isRole: false }));
-    const isOpen = parts.every(
-      (each) => each.instance.managed && !each.instance.assigned && !isDisabled(each),
-    );
-    if (!isOpen || (provider.isGroup && !provider.isCollocated)) continue;
-    const [last, ...others] = state.nodes.filter(
-      (node) =>
-        parts.slice(0, 1).every((each) => mayRunOn(each, node)) && hasRoomFor(state, node, [provider]),
-    );
-    if (last === undefined || others.length > 0 || !resource.allowed.has(last.index)) continue;
-    if (!hasRoomFor(state, last, [provider, resource]))
-      resource.allowed.set(
-        last.index,
-        -INFINITY_SCORE,
-        `${DESCRIBED_SOURCE}${provider.id} needs its capacity`,
-      );
+/** Returns the resources in the order of their priority, but each after those that it starts after. */
+export function providersFirst({ resources, orderedProviders }: ClusterState): ReadonlySet<ResourceInstance> {
+  const sorted = new Set<ResourceInstance>();
+  const seen = new Set<ResourceInstance>();
+  for (const resource of resources) {
+    // The assignment of a resource begins with those of its colocation primaries.
+    const together = new Set([resource]);
+    for (const each of together) {
+      if (seen.has(each)) continue;
+      seen.add(each);
+      for (const part of [each, ...each.children])
+        for (const { primary } of part.colocations) together.add(primary.top());
+    }
+    for (const instance of [...together].toReversed().flatMap((each) => each.primitives()))
+      for (const provider of orderedProviders.get(instance)?.toReversed() ?? []) sorted.add(provider.top());
+    sorted.add(resource);
   }
+  return sorted;
+}
+
+/** Returns something that an instance starts after, and that the assignment has given no node. */
+export function unplacedProvider(
+  state: ClusterState,
+  instance: ResourceInstance,
+): ResourceInstance | undefined {
+  return state.orderedProviders
+    .get(instance)
+    ?.find((provider) =>
+      provider.primitives().some((each) => each.managed && each.assigned && !each.assignedTo),
+    );
+}
+
+/** Keeps a resource from holding capacity while it cannot start. */
+export function banWithoutProvider(state: ClusterState, resource: ResourceInstance): void {
+  const provider = state.stranded.has(resource.id) ? unplacedProvider(state, resource) : undefined;
+  if (provider === undefined) return;
+  const source = `${DESCRIBED_SOURCE}it depends on ${provider.id}, which no node can take`;
+  adjustScoreEverywhere(state, resource, -INFINITY_SCORE, source);
 }
 
 /**

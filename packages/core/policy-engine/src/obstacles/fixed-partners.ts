@@ -5,7 +5,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { addLocation, adjustScore } from '../steps/locations.ts';
-import { DESCRIBED_SOURCE, OBSTACLE_RECHECK_SECONDS } from '../steps/obstacles.ts';
+import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
 import { promotionScore } from '../steps/promotion-score.ts';
 import { mayRunOn, promotedLocationScores } from './services.ts';
 
@@ -45,9 +45,6 @@ function followDependent(state: ClusterState, colocation: Colocation): void {
   const nodes = state.nodes.filter(
     (node) => places.has(placeOf(node)) === score < 0 && !worksOn(primary, node, primaryRole),
   );
-  // An instance that comes back without a promotion score causes no new transition.
-  if (score > 0 && primaryRole === Role.promoted)
-    state.recheckBy(state.nowSeconds + OBSTACLE_RECHECK_SECONDS);
   const relation = score > 0 ? 'must run with it' : 'must not run with it';
   ban(state, primary, primaryRole, nodes, `${dependent.id} ${relation}, and cannot be moved`);
 }

@@ -105,8 +105,10 @@ export class ClusterState {
   }[] = [];
   /** The instances that are to be stopped without regard to the resource's other instance. They count as inactive. */
   readonly strays: { readonly resource: ResourceInstance; readonly node: NodeInstance }[] = [];
-  /** What each instance that needs capacity starts after. It is filled only if providers are protected. */
+  /** What each instance starts after. It is filled only if providers are protected. */
   readonly orderedProviders = new Map<ResourceInstance, readonly ResourceInstance[]>();
+  /** The ids of the instances that an earlier run gave capacity, although a provider got none. */
+  stranded: ReadonlySet<string> = new Set();
   /** The fencings for failed stops that the input does not list yet. */
   readonly newStopFencings: Required<StopFencing>[] = [];
   /** Recorded operations whose comparison with the configuration is deferred until after assignment. */

@@ -123,6 +123,8 @@ export class ResourceInstance {
   pin: Pin | undefined = undefined;
   /** Whether its pin has prevented a move, a stop or a restart. */
   isKept = false;
+  /** Whether an earlier run has found that it gets no room wherever it draws its colocation primaries. */
+  drawsInVain = false;
   /** For a failed instance, names a dependent that cannot be acted on. */
   neededBy: string | undefined = undefined;
   /** What an absent node may run without a record: the instance, or only its promoted role. */

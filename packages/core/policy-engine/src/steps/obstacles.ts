@@ -7,9 +7,6 @@ import { adjustScore, adjustScoreEverywhere } from './locations.ts';
 /** The prefix of a score source that is followed by its own description. */
 export const DESCRIBED_SOURCE = '#because ';
 
-/** How soon the engine runs again if a plan leaves work undone that only a later one can do. */
-export const OBSTACLE_RECHECK_SECONDS = 10;
-
 /** Leaves an active instance as it is in this transition. It is still monitored. */
 export function keepInPlace(instance: ResourceInstance, obstacle: string): void {
   if (!instance.managed) return;

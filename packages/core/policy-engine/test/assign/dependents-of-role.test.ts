@@ -1,6 +1,6 @@
 import type { ClusterInformation, Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition } from '../../src/index.ts';
+import { computeTransition, isProvisional } from '../../src/index.ts';
 import { clone } from '../collective-resources.ts';
 import { colocation, location } from '../constraints.ts';
 import { allStopped, attributes, cluster, primitive, up } from '../small-cluster.ts';
@@ -73,11 +73,10 @@ test('the scores decide among the nodes on which all dependents can run', () => 
   expect(placement({ ...database({}), avoidsNeedlessStops: true })).toEqual(['n1', 'n1']);
 });
 
-test('a transition that starts an instance and promotes none is followed by another', () => {
-  const recheckOf = (histories: ReturnType<typeof up>) => {
+test('a plan that starts an instance and promotes none is provisional', () => {
+  const isProvisionalWith = (histories: ReturnType<typeof up>) => {
     const resources = [clone('dbs', primitive('db'), { promotable: 'true' })];
-    const input = cluster({ nodes: [{ name: 'n1', histories }], resources });
-    return computeTransition({ ...input, avoidsNeedlessStops: true }).graph.header['recheck-by'];
+    return isProvisional(computeTransition(cluster({ nodes: [{ name: 'n1', histories }], resources })).state);
   };
-  expect([recheckOf(allStopped('db')), recheckOf(up('db'))]).toEqual(['2010', undefined]);
+  expect([isProvisionalWith(allStopped('db')), isProvisionalWith(up('db'))]).toEqual([true, false]);
 });

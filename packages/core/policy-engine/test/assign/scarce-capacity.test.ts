@@ -92,3 +92,57 @@ describe('a resource with a higher priority than the one that it starts after', 
     expect(assignments(withNodes('n1'), 'db', 'app')).toEqual([undefined, 'n1']);
   });
 });
+
+describe('a provider whose room a third resource would take', () => {
+  const withNodes = (...names: readonly string[]) =>
+    ({
+      ...cluster({
+        options,
+        nodes: names.map((name) => ({
+          name,
+          utilization: { cpu: '1' },
+          histories: allStopped('db', 'app', 'mail'),
+        })),
+        resources: [sized('db'), sized('app', '10'), sized('mail', '5')],
+        constraints: [order('db', 'app'), location('app', 'n2', '100')],
+      }),
+      avoidsNeedlessStops: true,
+    }) as const;
+
+  test('is placed with the priority of its dependent', () => {
+    expect(assignments(withNodes('n1', 'n2'), 'db', 'app', 'mail')).toEqual(['n1', 'n2', undefined]);
+  });
+
+  test('is placed before a resource that an anti-colocation ties to its dependent', () => {
+    const { configuration, ...rest } = withNodes('n1', 'n2');
+    const resources = [sized('db'), sized('app'), sized('mail', '5')];
+    const constraints = [...configuration.constraints, colocation('mail', 'app', '-INFINITY')];
+    const input = { ...rest, configuration: { ...configuration, resources, constraints } };
+    expect(assignments(input, 'db', 'app', 'mail')).toEqual(['n1', 'n2', undefined]);
+  });
+
+  test('leaves its dependent no room to waste if it fits nowhere', () => {
+    const input = withNodes('n1');
+    const [, ...others] = input.configuration.resources;
+    const resources = [primitive('db', {}, { utilization: attributes({ cpu: '2' }) }), ...others];
+    const configuration = { ...input.configuration, resources };
+    expect(assignments({ ...input, configuration }, 'db', 'app', 'mail')).toEqual([
+      undefined,
+      undefined,
+      'n1',
+    ]);
+  });
+});
+
+test('a service does not move for a dependent whose room another dependent takes', () => {
+  const input = cluster({
+    options,
+    nodes: [
+      { name: 'n1', utilization: { cpu: '2' }, histories: { ...up('disk', 'db'), ...allStopped('app') } },
+      { name: 'n2', utilization: { cpu: '2' }, histories: allStopped('disk', 'db', 'app') },
+    ],
+    resources: [sized('disk'), sized('db', '10'), sized('app')],
+    constraints: [colocation('db', 'disk'), colocation('app', 'disk'), location('app', 'n1', '-INFINITY')],
+  });
+  expect(assignments({ ...input, avoidsNeedlessStops: true }, 'disk', 'db')).toEqual(['n1', 'n1']);
+});

@@ -63,6 +63,8 @@ export class TransitionPlanner implements PlannerView {
   readonly #planning: Planning;
   readonly #guardedRetries: TimedPart;
   #walks: readonly TransitionWalk[] = [];
+  /** The transitions after whose success the policy engine must run again. */
+  readonly #provisional = new WeakSet<TransitionWalk>();
   #computing: Computing | undefined;
   #nextToken = 1;
   /** Whether a deleted resource was still running when the last computation started. */
@@ -286,6 +288,7 @@ export class TransitionPlanner implements PlannerView {
     const survey =
       this.#walks.length === 0 ? this.#probes : new ProbeTracker(this.#context, reports, () => undefined);
     const walk = new TransitionWalk(this.#context, { ...this.#parts, survey }, { number, graph });
+    if (answer.isProvisional) this.#provisional.add(walk);
     this.unannounced.started(graph, walk.walker);
     current.number = number;
     this.#setWalks([...this.#walks, walk]);
@@ -314,7 +317,8 @@ export class TransitionPlanner implements PlannerView {
   #conclude(ended: TransitionWalk): void {
     const conclusion = ended.conclude();
     this.#setWalks(this.#walks.filter((walk) => walk !== ended));
-    this.#parts.schedule.finished(conclusion, this.#isRemoving);
+    // A resource that was stopped because it depended on a deleted one may now start again.
+    this.#parts.schedule.finished(conclusion, this.#isRemoving || this.#provisional.has(ended));
     // The log is about to record these nodes as probed, so another transition is needed. A cut-off node got no probes.
     const { beingProbed, stalled } = this.#planning;
     if (this.#walks.length === 0 && beingProbed.some((name) => !stalled.cutOff.includes(name)))
