@@ -280,3 +280,16 @@ ${cloned('web')}\norder later Mandatory: shop webs\n${on('mail', 'n1')}`,
   standby(cluster, 'n1');
   expect(cluster.where('web')).toEqual(['n2', 'n3']);
 });
+
+test('a group in a crash loop stays beside a service on which a lost instance relies', () => {
+  const cluster = new StackCluster(`${monitored('disk')}\n${monitored('fs')}\ngroup store disk fs
+location home store 100: n1\n${monitored('db')}\ncolocation with inf: db store
+${cloned('web')}\norder later Mandatory: db webs`);
+  cluster.loseUnfenced('n3');
+  for (let crash = 0; crash < 2; crash++) {
+    cluster.crash('n1', 'disk');
+    cluster.run(4000);
+  }
+  expect(['disk', 'fs', 'db'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n1']]);
+  expect(cluster.takeInterruptions()).not.toContain('n1 stop db');
+});

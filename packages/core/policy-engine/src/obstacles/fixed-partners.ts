@@ -39,8 +39,9 @@ function followDependent(state: ClusterState, colocation: Colocation): void {
   // A clone can serve the dependent and still run elsewhere.
   if (places.size === 0 || (score > 0 && primary.isCollective && primaryRole !== Role.promoted)) return;
   const beside = state.nodes.filter((node) => places.has(placeOf(node)));
-  // A primary that works there has been pinned.
-  const isMet = beside.some((node) => worksOn(primary, node, primaryRole));
+  // A primary that works there has been pinned. A group that has lost a member is free to move.
+  const parts = primary.isGroup ? primary.children : [primary];
+  const isMet = beside.some((node) => parts.every((each) => worksOn(each, node, primaryRole)));
   if (score > 0 && (isMet || !beside.some((node) => mayServeOn(primary, node, primaryRole)))) return;
   const nodes = state.nodes.filter(
     (node) => places.has(placeOf(node)) === score < 0 && !worksOn(primary, node, primaryRole),

@@ -117,16 +117,21 @@ export class InevitableStops {
     return !isUnaccounted(provider);
   }
 
-  /** Returns whether a failed provider can be restarted beside a dependent that is only colocated with it. */
+  /** Returns whether a provider that ends can be restarted beside a dependent that is only colocated with it. */
   #returns({ provider, dependency }: Need, dependent: Service, ending: ReadonlyMap<Service, true>): boolean {
     const { dependencies, unstartable } = this.#circumstances;
     const node = workingNode(dependent);
-    if (dependency.kind !== 'colocation' || node === undefined || ending.has(provider)) return false;
+    if (dependency.kind !== 'colocation' || node === undefined) return false;
     // A provider that cannot be stopped does not leave either.
     if (this.blocksRecoveryOf(provider)) return true;
+    const canReturn = (each: Service) =>
+      !this.#isToldToEnd(each) &&
+      !isDisabled(each) &&
+      !unstartable.has(each) &&
+      mayRunOn(each, node) &&
+      !(ending.has(each) && dependencies.of(each).some((other) => this.#losesClone(other, ending)));
     return [...dependencies.closureOf([provider])].every(
-      (each) =>
-        !this.#ends(each, ending) || (!isDisabled(each) && !unstartable.has(each) && mayRunOn(each, node)),
+      (each) => !this.#ends(each, ending) || canReturn(each),
     );
   }
 }
