@@ -183,6 +183,20 @@ it('a provider moves for a dependent that cannot start beside it, but not for on
   expect(symptomsOf({ ...storyWith(2), unstartable: 'app@n1' })).toEqual(['down']);
 });
 
+it('a group member that has died excludes its rival only while it cannot be stopped', () => {
+  const story = {
+    configuration: [
+      ...['fs', 'db', 'batch'].map((id) => primitive(id)),
+      'group shop fs db',
+      'colocation apart -inf: shop batch',
+    ],
+    nodes: ['n1'],
+    unstartable: 'fs@n1',
+  };
+  expect(symptomsOf({ ...story, before: '' })).toEqual(['down']);
+  expect(symptomsOf({ ...story, before: '', stuck: 'db@n1' })).toEqual([]);
+});
+
 it('a broken agent does not excuse an expired ticket', () => {
   const story = {
     configuration: 'ticket',

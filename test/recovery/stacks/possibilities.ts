@@ -167,15 +167,20 @@ export class Possibilities {
     const { id, node } = instance;
     if (!this.#facts.healthyNodes().includes(node) || standby.has(node)) return false;
     if (unstartable.has(instance) || broken.has(instance) || this.#lacksSibling(instance)) return false;
-    const { colocated, after } = this.#service(id);
+    const { colocated, after, apart } = this.#service(id);
     const hasDied = (each: Instance) =>
       (colocated.has(each.id) || after.has(each.id)) && !this.#running.has(each);
     const isServed = this.chainOf(id).every((each) => each === id || this.#running.nodesOf(each).length > 0);
     const isServedHere = this.#reach(id, (each) => each.colocated).every(
       (each) => each === id || this.#running.has({ id: each, node }),
     );
+    const hasRival = this.#unstoppedOn(node).some((each) => apart.has(each));
     return (
-      isServed && isServedHere && !stuck.on(node).some(hasDied) && this.objectionTo(instance) === undefined
+      isServed &&
+      isServedHere &&
+      !hasRival &&
+      !stuck.on(node).some(hasDied) &&
+      this.objectionTo(instance) === undefined
     );
   }
 
@@ -228,14 +233,17 @@ export class Possibilities {
     });
   }
 
-  #hasRoom({ id, node }: Instance): boolean {
-    // An instance that has died keeps its share until it can be stopped.
-    const unstopped = this.#facts.stuck
+  /** An instance that has died keeps its capacity, and repels its rivals, until it can be stopped. */
+  #unstoppedOn(node: string): string[] {
+    return this.#facts.stuck
       .on(node)
       .flatMap((stuck) =>
         this.#reach(stuck.id, ({ colocated, after }) => [...colocated].filter((each) => after.has(each))),
       );
-    const ids = new Set([...this.#running.on(node).map((each) => each.id), ...unstopped, id]);
+  }
+
+  #hasRoom({ id, node }: Instance): boolean {
+    const ids = new Set([...this.#running.on(node).map((each) => each.id), ...this.#unstoppedOn(node), id]);
     const load = [...ids].reduce((sum, each) => sum + this.#service(each).load, 0);
     return this.#service(id).load === 0 || load <= (this.#stack.capacities.get(node) ?? load);
   }
