@@ -13,11 +13,11 @@ export function strandedInstances(state: ClusterState): string[] {
     .map(({ id }) => id);
 }
 
-/** Returns the ids of the colocated dependents that stay down, if the plan interrupts anything that works. */
+/** Returns the ids of the dependents of colocations that stay down, if the plan interrupts anything that works. */
 export function idleDependents(state: ClusterState): string[] {
   if (interruptions(state) === 0) return [];
   return state.colocations
-    .filter(({ score, dependent }) => score > 0 && !dependent.top(true).isCollective)
+    .filter(({ dependent }) => !dependent.top(true).isCollective)
     .filter(({ dependent }) => dependent.primitives().every((each) => !each.assignedTo && !each.runningOn[0]))
     .map(({ dependent }) => dependent.id);
 }

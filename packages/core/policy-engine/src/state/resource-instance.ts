@@ -123,7 +123,7 @@ export class ResourceInstance {
   pin: Pin | undefined = undefined;
   /** Whether its pin has prevented a move, a stop or a restart. */
   isKept = false;
-  /** Whether an earlier run has found that it gets no room wherever it draws its colocation primaries. */
+  /** Whether an earlier run has found that it gets no room wherever its colocation primaries go. */
   drawsInVain = false;
   /** For a failed instance, names a dependent that cannot be acted on. */
   neededBy: string | undefined = undefined;

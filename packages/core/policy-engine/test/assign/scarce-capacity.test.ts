@@ -146,3 +146,16 @@ test('a service does not move for a dependent whose room another dependent takes
   });
   expect(assignments({ ...input, avoidsNeedlessStops: true }, 'disk', 'db')).toEqual(['n1', 'n1']);
 });
+
+test('a service does not leave the only node of an anti-colocated resource that gets no room there', () => {
+  const input = cluster({
+    options,
+    nodes: [
+      { name: 'n1', utilization: { cpu: '1' }, histories: { ...up('db'), ...allStopped('app', 'batch') } },
+      { name: 'n2', utilization: { cpu: '1' }, histories: { ...up('app'), ...allStopped('db', 'batch') } },
+    ],
+    resources: [sized('db', '20'), sized('app', '10'), sized('batch')],
+    constraints: [colocation('batch', 'db', '-INFINITY'), location('batch', 'n2', '-INFINITY')],
+  });
+  expect(assignments({ ...input, avoidsNeedlessStops: true }, 'db', 'app')).toEqual(['n1', 'n2']);
+});
