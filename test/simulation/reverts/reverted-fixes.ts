@@ -50,7 +50,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^L6-stop-cause: .* stop of web.* without a cause/,
-    seed: 23,
+    seed: 65,
   },
   'maintenance-quorum-loss': {
     patches: [
@@ -72,7 +72,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       ),
     ],
     finding: /^S[12]-.* db#promoted /,
-    seed: 57,
+    seed: 92,
   },
   'shutdown-tie': {
     patches: [

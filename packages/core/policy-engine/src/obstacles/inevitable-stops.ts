@@ -74,6 +74,15 @@ export class InevitableStops {
     );
   }
 
+  /** Returns whether a need concerns a failed member of a group whose last member cannot be stopped, and may work. */
+  isShielded({ provider, dependency }: Need): boolean {
+    if (!dependency.provider.isGroup || !this.blocksRecoveryOf(provider)) return false;
+    const last = this.#circumstances.dependencies.servicesOf(dependency.provider).at(-1);
+    return (
+      last !== undefined && this.#unstoppable.has(last) && (!last.instance.managed || !!workingNode(last))
+    );
+  }
+
   #isToldToEnd(service: Service): boolean {
     const { state, anchored } = this.#circumstances;
     if (state.options.stopAllResources || (isDisabled(service) && !anchored.has(service))) return true;
@@ -85,7 +94,8 @@ export class InevitableStops {
 
   #losesProvider(service: Service, ending: ReadonlyMap<Service, true>): boolean {
     const { dependencies } = this.#circumstances;
-    const isLost = (need: Need) => this.#ends(need.provider, ending) && !this.#returns(need, service, ending);
+    const isLost = (need: Need) =>
+      this.#ends(need.provider, ending) && !this.isShielded(need) && !this.#returns(need, service, ending);
     return (
       dependencies.needsOf(service).some(isLost) ||
       dependencies.of(service).some((each) => this.#losesClone(each, ending))
@@ -107,16 +117,21 @@ export class InevitableStops {
     return !isUnaccounted(provider);
   }
 
-  /** Returns whether a failed provider can be restarted beside a dependent that is only colocated with it. */
+  /** Returns whether a provider that ends can be restarted beside a dependent that is only colocated with it. */
   #returns({ provider, dependency }: Need, dependent: Service, ending: ReadonlyMap<Service, true>): boolean {
     const { dependencies, unstartable } = this.#circumstances;
     const node = workingNode(dependent);
-    if (dependency.kind !== 'colocation' || node === undefined || ending.has(provider)) return false;
+    if (dependency.kind !== 'colocation' || node === undefined) return false;
     // A provider that cannot be stopped does not leave either.
     if (this.blocksRecoveryOf(provider)) return true;
+    const canReturn = (each: Service) =>
+      !this.#isToldToEnd(each) &&
+      !isDisabled(each) &&
+      !unstartable.has(each) &&
+      mayRunOn(each, node) &&
+      !(ending.has(each) && dependencies.of(each).some((other) => this.#losesClone(other, ending)));
     return [...dependencies.closureOf([provider])].every(
-      (each) =>
-        !this.#ends(each, ending) || (!isDisabled(each) && !unstartable.has(each) && mayRunOn(each, node)),
+      (each) => !this.#ends(each, ending) || canReturn(each),
     );
   }
 }
