@@ -61,7 +61,7 @@ export function computeTransition(input: ClusterInformation, options: ComputeOpt
 
 /** What earlier runs of the engine on the same input have found. */
 interface Corrections {
-  /** The keys of the bans for crash loops and unready nodes that would cost a service. */
+  /** The keys of the bans for crash loops and unfenceable nodes that would cost a service. */
   readonly lifted: ReadonlySet<string>;
   /** The ids of the instances whose nodes are fenced, because a ticket cannot be given up otherwise. */
   readonly stuck?: ReadonlySet<string>;

@@ -1,5 +1,6 @@
 import {
   findingsFromText,
+  type LostService,
   type ReadinessReport,
   type ResourceReport,
   type StatusWarning,
@@ -22,14 +23,21 @@ export function readinessOf(
   { replica: { state } }: StatusView,
   { planner, reports }: LeaderView,
   resources: readonly ResourceReport[],
-): { readonly reports: readonly ReadinessReport[]; readonly warnings: readonly StatusWarning[] } {
+): {
+  readonly reports: readonly ReadinessReport[];
+  readonly warnings: readonly StatusWarning[];
+  /** For each node, its resources that could fail over only to nodes whose files differ. */
+  readonly losses: ReadonlyMap<string, readonly LostService[]>;
+} {
   const nodesOf = new Map(resources.map(({ id, nodes }) => [id, nodes]));
   const isStandby = ({ resource, node }: Finding) => nodesOf.get(resource)?.includes(node) === false;
   // Only the policy engine knows which nodes could take over at all.
-  const unready = (planner.kept[0]?.answer.unready ?? [])
+  const found = planner.kept[0]?.answer.unready ?? [];
+  const unready = found
     .map(
-      ({ obstacle, isAhead, ...rest }): Finding => ({
-        ...rest,
+      ({ node, resource, obstacle, isAhead }): Finding => ({
+        node,
+        resource,
         state: isAhead ? 'ahead' : 'unready',
         reason: obstacle,
       }),
@@ -54,7 +62,16 @@ export function readinessOf(
         ),
   );
   const all = [...unready, ...replicas, ...unchecked.filter(isStandby)];
+  const losses = new Map<string, LostService[]>();
+  const doubted = new Map(found.flatMap((each) => (each.isLastChoice ? [[each.resource, each]] : [])));
+  for (const { resource, node, obstacle } of doubted.values())
+    for (const active of nodesOf.get(resource) ?? [])
+      losses.set(active, [
+        ...(losses.get(active) ?? []),
+        { resource, lacksReadyNode: true, isUncertain: true, reason: `on ${node}, ${obstacle}` },
+      ]);
   return {
+    losses,
     reports: state.featureLevel < READINESS_LEVEL ? [] : byResource(all),
     warnings: warningsFor(unready),
   };

@@ -228,7 +228,9 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
       ...adviceOf(context, leadership),
     ]),
     ...(readiness?.reports.length ? { readiness: readiness.reports } : {}),
-    ...(forecast && databases && drbd ? { forecast: withLosses(forecast, databases, drbd, untracked) } : {}),
+    ...(forecast && databases && drbd && readiness
+      ? { forecast: withLosses(forecast, readiness, databases, drbd, untracked) }
+      : {}),
   };
   if (!leadership) return report;
   const joined = {

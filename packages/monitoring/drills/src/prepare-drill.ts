@@ -221,8 +221,9 @@ function refuseUnsafeLoss(node: string, { forecast }: StatusReport): void {
   if (!loss) refuse(`the effect of losing ${node} has not been computed yet; try again in a few seconds`);
   if (!loss.quorum) refuse(`the cluster would lose quorum without ${node}`);
   if (!loss.proof) refuse(`${node} cannot be fenced`);
-  if (loss.stops.length > 0)
-    refuse(`losing ${node} would stop ${loss.stops.map(({ resource }) => resource).join(', ')}`);
+  const stops = loss.stops.filter(({ isUncertain }) => !isUncertain);
+  if (stops.length > 0)
+    refuse(`losing ${node} would stop ${stops.map(({ resource }) => resource).join(', ')}`);
 }
 
 function refuse(problem: string): never {

@@ -431,7 +431,8 @@ export const FINDINGS = {
     source: 'status',
     level: 'warning',
     delay: 'warning',
-    meaning: 'A node has [newer files](readiness.md#equal-files) for a resource than the active node.',
+    meaning:
+      'The [files of a resource](readiness.md#equal-files) on a node differ from those on the active node.',
     about: 'resources, node',
     remedy: 'Make the files equal on all nodes.',
     checkSubject: 'takeover',

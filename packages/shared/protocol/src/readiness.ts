@@ -1,8 +1,8 @@
 import { privateAttribute } from '@holdfast/model';
 
 /**
- * - `unready`: the node lacks something that the resource needs, or has an outdated file.
- * - `ahead`: a file differs from that of the active node, and is newer, as during a deployment.
+ * - `unready`: a check fails that the active node passes, or a file of `same-files` is missing or outdated.
+ * - `ahead`: a file differs from that of the active node in a way that may do no harm, as during a deployment.
  * - `upgrading`: a package manager has stopped the resource on the node, and is still running.
  * - `unchecked`: a check could not be made.
  */

@@ -82,7 +82,7 @@ export interface StatusReport {
 export interface ReadinessReport {
   readonly resource: string;
   readonly nodes: readonly string[];
-  /** `ahead`: a file is newer there than on the active node. `unchecked`: a check could not be made. */
+  /** `ahead`: a file differs in a way that may do no harm. `unchecked`: a check could not be made. */
   readonly state: 'unready' | 'ahead' | 'unchecked';
   /** A clause. */
   readonly reason: string;
@@ -174,6 +174,8 @@ export interface LostService {
   readonly prefersAvailability?: true;
   /** Set if a node could take it over, but is not ready to. A failover would try that node all the same. */
   readonly lacksReadyNode?: true;
+  /** Set beside `lacksReadyNode` if files only differ there, which may do no harm. It holds up no drain. */
+  readonly isUncertain?: true;
   /** The reason, for each node, that the resource cannot run there. */
   readonly reason?: string;
   readonly reasonParts?: ReasonParts;

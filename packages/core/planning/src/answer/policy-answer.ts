@@ -61,6 +61,7 @@ export interface PolicyAnswer {
     readonly resource: string;
     readonly obstacle: string;
     readonly isAhead: boolean;
+    readonly isLastChoice: boolean;
   }[];
   /** The starts that only wait for the backoff of a crash loop. Default: none. */
   readonly delayedStarts?: readonly { readonly node: string; readonly instance: string }[];

@@ -51,7 +51,9 @@ export function sbdRestrictions(sources: Sources): NodeRestriction[] {
     (attributes[SBD_ATTRIBUTE] ?? 'false') !== 'false' || state.members.get(node)?.witness
       ? []
       : all.flatMap(([resource, { primitive }]) =>
-          primitive.class === 'stonith' ? [] : ({ node, kind: 'unready', resource, obstacle } as const),
+          primitive.class === 'stonith'
+            ? []
+            : ({ node, kind: 'unready', resource, obstacle, isUnfenceable: true } as const),
         ),
   );
 }

@@ -6,8 +6,14 @@ import { findingsToText, type ReadinessFinding, UNREADY_ATTRIBUTE } from '@holdf
 import { describe, expect, test } from 'vitest';
 
 const unit = (id: string, rest = '') => `primitive ${id} systemd:${id} op monitor interval=1s ${rest}`;
-const site = (rest = '') => `${monitored('address')}\n${unit('app', rest)}\n${unit('web')}
-group site address app web\nlocation home site 100: n1\nlocation second site 50: n2`;
+const tied = (rest = '') => `${monitored('address')}\n${unit('app', rest)}\n${unit('web')}
+group site address app web\nlocation home site 100: n1`;
+const site = (rest = '') => `${tied(rest)}\nlocation second site 50: n2`;
+/** Either standby may win a tie, so each has to be the one with the finding. */
+const STANDBYS = [
+  ['n2', 'n3'],
+  ['n3', 'n2'],
+];
 
 function report(
   cluster: StackCluster,
@@ -32,11 +38,40 @@ const warned = (cluster: StackCluster, wanted: string) =>
   (cluster.status().warningDetails ?? []).flatMap(({ code, nodes }) => (code === wanted ? nodes : []));
 
 describe('a node that is not ready', () => {
-  test('is named, and is skipped in a failover', () => {
+  test.each(STANDBYS)('is named, and loses a tie in a failover (%s)', (unready, ready) => {
+    const cluster = new StackCluster(tied());
+    report(cluster, unready, 'web', 'unready');
+    expect([warned(cluster, 'NODE_NOT_READY'), cluster.takeInterruptions()]).toEqual([[unready], []]);
+    cluster.load('node n1 attributes standby=on', 4000);
+    expect(cluster.where('web')).toEqual([ready]);
+  });
+
+  test('does not outweigh a preference of the operator', () => {
+    const cluster = new StackCluster(`${tied()}\nlocation second site 1: n2`);
+    report(cluster, 'n2', 'web', 'unready');
+    cluster.load('node n1 attributes standby=on', 4000);
+    expect(cluster.where('web')).toEqual(['n2']);
+  });
+
+  test('does not keep a service on a node that a rule has come to rate lower', () => {
+    const cluster = new StackCluster(`${site()}\nlocation connected site rule pingd: defined pingd`);
+    for (const node of ['n2', 'n3']) report(cluster, node, 'web', 'unready');
+    cluster.load('node n3 attributes pingd=1000', 4000);
+    expect(cluster.where('web')).toEqual(['n3']);
+  });
+
+  test.each(STANDBYS)('is skipped by what the resource is colocated with (%s)', (unready, ready) => {
+    const cluster = new StackCluster(`${tied()}\n${unit('extra')}\ncolocation beside inf: extra site`);
+    report(cluster, unready, 'extra', 'unready');
+    cluster.load('node n1 attributes standby=on', 4000);
+    expect([cluster.where('web'), cluster.where('extra')]).toEqual([[ready], [ready]]);
+  });
+
+  test('bans no other node with a configuration error', () => {
     const cluster = new StackCluster(site());
     report(cluster, 'n2', 'web', 'unready');
-    expect([warned(cluster, 'NODE_NOT_READY'), cluster.takeInterruptions()]).toEqual([['n2'], []]);
-    cluster.load('node n1 attributes standby=on', 4000);
+    cluster.faults.set('n2 start web', 6);
+    cluster.load('node n1 attributes standby=on', 8000);
     expect(cluster.where('web')).toEqual(['n3']);
   });
 
@@ -54,7 +89,7 @@ describe('a node that is not ready', () => {
   });
 
   test('is tried after the start has failed on the ready node', () => {
-    const cluster = new StackCluster(site());
+    const cluster = new StackCluster(tied());
     report(cluster, 'n2', 'web', 'unready');
     cluster.faults.set('n3 start web', 1);
     cluster.load('node n1 attributes standby=on', 8000);
@@ -85,11 +120,24 @@ describe('a node that is not ready', () => {
   });
 });
 
-test('newer files are named, but withdraw no promise', () => {
-  const cluster = new StackCluster(site());
-  for (const node of ['n2', 'n3']) report(cluster, node, 'web', 'ahead');
-  expect(warned(cluster, 'FILES_DIFFER')).toEqual(['n2', 'n3']);
-  expect(headlineOf(cluster.status())).toContain('can survive');
+describe('a node whose files differ', () => {
+  test('withdraws the promise if no other is left, but for no certain reason', () => {
+    const cluster = new StackCluster(site());
+    report(cluster, 'n2', 'web', 'ahead');
+    expect(headlineOf(cluster.status())).toContain('can survive');
+    report(cluster, 'n3', 'web', 'ahead');
+    expect(warned(cluster, 'FILES_DIFFER')).toEqual(['n2', 'n3']);
+    expect(headlineOf(cluster.status())).toContain('A failure of n1 would leave web without a ready node');
+    expect(cluster.status().forecast?.flatMap(({ stops }) => stops)).toMatchObject([{ isUncertain: true }]);
+  });
+
+  test.each(STANDBYS)('comes before one that is not ready (%s)', (unready, ahead) => {
+    const cluster = new StackCluster(tied());
+    report(cluster, unready, 'web', 'unready');
+    report(cluster, ahead, 'web', 'ahead');
+    cluster.load('node n1 attributes standby=on', 4000);
+    expect(cluster.where('web')).toEqual([ahead]);
+  });
 });
 
 test('a service that an upgrade has stopped moves without a failure', () => {

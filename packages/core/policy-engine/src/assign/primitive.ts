@@ -13,7 +13,7 @@ import { addDependentScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
 import { type Assign, assignTo, recordScores, recordUtilization } from './node-assignment.ts';
 import { leaveRoomForProviders } from './provider-room.ts';
-import { compareNodes, sortedNodes } from './sort-nodes.ts';
+import { compareNodes, compareReadiness, sortedNodes } from './sort-nodes.ts';
 import { banInsufficientCapacity } from './utilization.ts';
 
 /** Assigns a primitive to its best node. Mandatory colocations go first, so that as many as possible hold. */
@@ -106,8 +106,9 @@ function wouldBeDisplaced({ dependent, primary, score }: Colocation): boolean {
 }
 
 /**
- * Assigns a resource to its best node: highest score, then most free capacity (with the `balanced` strategy), then
- * fewest assigned resources, then the current node, then by name. The current node wins any tie at a score above 0.
+ * Assigns a resource to its best node: highest score, then readiness, then most free capacity (with the `balanced`
+ * strategy), then fewest assigned resources, then the current node, then by name. The current node wins any tie at a
+ * score above 0.
  */
 function assignBestNode(
   state: ClusterState,
@@ -116,8 +117,8 @@ function assignBestNode(
   stopIfFail: boolean,
 ): void {
   const maxFree = banInsufficientCapacity(state, resource);
-  const prefer = preferred ?? maxFree;
   const best = bestNode(state, resource);
+  const prefer = preferred ?? (compareReadiness(resource, maxFree, best) > 0 ? undefined : maxFree);
   const { allowed } = resource;
   let chosen: NodeInstance | undefined;
   if (prefer !== undefined && best !== undefined && allowed.has(prefer.index)) {

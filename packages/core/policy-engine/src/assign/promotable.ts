@@ -15,6 +15,7 @@ import { preferNodesOfDependents } from './dependents-of-role.ts';
 import { instanceComparison } from './instance-order.ts';
 import { currentRoleOf, homeOf, nextRoleOf } from './instance-placement.ts';
 import { resetCounts } from './instances.ts';
+import { compareReadiness } from './sort-nodes.ts';
 
 /*
  * Chooses which instances of a promotable clone are promoted.
@@ -209,6 +210,7 @@ function sortByPromotion(state: ClusterState, clone: ResourceInstance): void {
     (a, b) =>
       b.sortIndex - a.sortIndex ||
       currentRoleOf(b) - currentRoleOf(a) ||
+      compareReadiness(clone, homeOf(a), homeOf(b)) ||
       compare(a, b) ||
       placed(a) - placed(b),
   );

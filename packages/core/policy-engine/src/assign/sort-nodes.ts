@@ -30,6 +30,8 @@ export function compareNodes(
 ): number {
   const difference = effectiveScore(b, resource.allowed) - effectiveScore(a, resource.allowed);
   if (difference !== 0) return difference;
+  const readiness = compareReadiness(resource, a, b);
+  if (readiness !== 0) return readiness;
   const strategy = state.options.placementStrategy;
   if (strategy !== 'minimal') {
     if (strategy === 'balanced') {
@@ -43,6 +45,16 @@ export function compareNodes(
     }
   }
   return compareLexically(a.name, b.name);
+}
+
+/** Orders nodes by what their checks have found for a resource, a ready node first. */
+export function compareReadiness(
+  { unreadiness }: ResourceInstance,
+  a: NodeInstance | undefined,
+  b: NodeInstance | undefined,
+): number {
+  if (unreadiness === undefined || a === undefined || b === undefined) return 0;
+  return (unreadiness.get(a) ?? 0) - (unreadiness.get(b) ?? 0);
 }
 
 /** Compares names character by character (node10 before node2), as the final tiebreak between nodes. */

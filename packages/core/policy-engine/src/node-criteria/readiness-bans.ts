@@ -10,16 +10,20 @@ import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
 import type { CrashLoopBan } from './crash-loop-bans.ts';
 
 /*
- * A resource avoids a node that has reported that it could not start it. Like the bans for crash loops, these are only
- * preferences, which `review/costly-bans.ts` lifts if no other node can run the resource.
+ * What a node has found in its checks only breaks ties between nodes, so every score of the operator outweighs it.
+ * The node is banned in two cases. A forecast promises nothing on an unready node. A node that cannot be fenced is the
+ * last resort: like the ban for a crash loop, `review/costly-bans.ts` lifts that one if it costs a service.
  */
 
 /** The start of the score source of such a ban. */
 export const UNREADY_SOURCE = `${DESCRIBED_SOURCE}not ready for `;
 
+const RANK = { ahead: 1, unready: 2 } as const;
+
 /**
- * Applies the bans of unready nodes, except for those with a key in `lifted`, and returns those that may be lifted.
- * @param isBinding whether to ban a node even if that costs the service
+ * Ranks the nodes by their findings, and applies the bans except for those with a key in `lifted`. Returns the bans
+ * that may be lifted.
+ * @param isBinding whether to ban each unready node, even if that costs the service
  */
 export function banUnreadyNodes(
   state: ClusterState,
@@ -27,17 +31,34 @@ export function banUnreadyNodes(
   isBinding: boolean,
 ): CrashLoopBan[] {
   const found = unreadyCandidates(state);
+  const byTop = Map.groupBy(found, ({ resource }) => resource.top());
   const bans: CrashLoopBan[] = [];
-  for (const { resource, node, obstacle, isAhead } of found) {
-    const { id } = resource;
-    state.unready.push({ id, node, obstacle, isAhead });
-    const subject = `${id} unready`;
-    const key = `${subject} ${node.name}`;
-    if (isAhead || lifted.has(key) || (!isBinding && isBoundTo(resource.top(), node))) continue;
-    adjustScore(resource.top(), node, -INFINITY_SCORE, `${UNREADY_SOURCE}${id}: ${obstacle}`);
-    if (!isBinding) bans.push({ key, subject, instances: [resource], id, node, isOld: false });
+  for (const [top, findings] of byTop) {
+    const family = familyOf(top);
+    const doubted = new Set(family.flatMap((each) => byTop.get(each)?.map(({ node }) => node) ?? []));
+    const hasReadyNode = (resource: ResourceInstance) =>
+      state.nodes.some((node) => !doubted.has(node) && couldTakeOver(resource, node));
+    for (const { resource, node, obstacle, isAhead = false, isUnfenceable } of findings) {
+      const { id } = resource;
+      state.unready.push({ id, node, obstacle, isAhead, isLastChoice: isAhead && !hasReadyNode(resource) });
+      const isBound = isBoundTo(family, node);
+      if (!isBound) for (const each of family) rankLower(each, node, isAhead ? RANK.ahead : RANK.unready);
+      const subject = `${id} unready`;
+      const key = `${subject} ${node.name}`;
+      if (isAhead || !(isBinding || (isUnfenceable && !isBound && !lifted.has(key)))) continue;
+      adjustScore(top, node, -INFINITY_SCORE, `${UNREADY_SOURCE}${id}: ${obstacle}`);
+      if (!isBinding) bans.push({ key, subject, instances: [resource], id, node, isOld: false });
+    }
   }
   return bans;
+}
+
+/** The first member of a group chooses the node for all. Of a clone, only the promoted role has a choice. */
+function rankLower(top: ResourceInstance, node: NodeInstance, rank: number): void {
+  for (const each of top.isCollective ? [top] : top.primitives()) {
+    each.unreadiness ??= new Map();
+    each.unreadiness.set(node, Math.max(rank, each.unreadiness.get(node) ?? 0));
+  }
 }
 
 /** Returns the findings of those nodes that could otherwise take over the resource. */
@@ -47,13 +68,19 @@ function unreadyCandidates(state: ClusterState) {
   );
   if (findings.length === 0) return [];
   const byId = new Map(state.allResources.map((each) => [each.id, each]));
-  return findings.flatMap(({ resource: id, node, obstacle, isAhead = false }) => {
-    const resource = byId.get(id);
+  return findings.flatMap((finding) => {
+    const resource = byId.get(finding.resource);
     if (!resource?.isPrimitive || !resource.managed || resource.nextRole === Role.stopped) return [];
-    if (resource.top(true).isCollective || resource.runningOn.includes(node) || !isAvailable(node)) return [];
-    const needed = reachable(resource.top(), ({ colocations }) => mandatory(colocations).map(primaryOf));
-    return needed.every((top) => isAllowed(top, node)) ? { resource, node, obstacle, isAhead } : [];
+    return !resource.top(true).isCollective && couldTakeOver(resource, finding.node)
+      ? { ...finding, resource }
+      : [];
   });
+}
+
+function couldTakeOver(resource: ResourceInstance, node: NodeInstance): boolean {
+  if (resource.runningOn.includes(node) || !isAvailable(node)) return false;
+  const needed = reachable(resource.top(), ({ colocations }) => mandatory(colocations).map(primaryOf));
+  return needed.every((top) => isAllowed(top, node));
 }
 
 function isAllowed(top: ResourceInstance, { index }: NodeInstance): boolean {
@@ -68,13 +95,10 @@ function isAllowed(top: ResourceInstance, { index }: NodeInstance): boolean {
   );
 }
 
-/**
- * Whether a ban from a node would move something that runs there, or would override an operator who has moved the
- * resource there.
- */
-function isBoundTo(top: ResourceInstance, node: NodeInstance): boolean {
+/** Returns the top-level resources that must share a node with this one. */
+function familyOf(top: ResourceInstance): ResourceInstance[] {
   // The instances of a clone stay where they are, whatever the resources beside them do.
-  const family = reachable(top, (each) =>
+  return reachable(top, (each) =>
     each.top().isCollective
       ? []
       : [
@@ -82,6 +106,13 @@ function isBoundTo(top: ResourceInstance, node: NodeInstance): boolean {
           ...mandatory(each.colocatedWithThis).map(dependentOf),
         ],
   );
+}
+
+/**
+ * Whether avoiding a node would move something that runs there, or would override an operator who has moved the
+ * resource there.
+ */
+function isBoundTo(family: readonly ResourceInstance[], node: NodeInstance): boolean {
   const holds = ({ runningOn, role, allowed }: ResourceInstance, isCloned: boolean) =>
     isCloned
       ? role === Role.promoted && runningOn.includes(node)

@@ -102,6 +102,8 @@ export class ClusterState {
     readonly node: NodeInstance;
     readonly obstacle: string;
     readonly isAhead: boolean;
+    /** Set beside `isAhead` if every node that could take over has a finding. */
+    readonly isLastChoice: boolean;
   }[] = [];
   /** The instances that are to be stopped without regard to the resource's other instance. They count as inactive. */
   readonly strays: { readonly resource: ResourceInstance; readonly node: NodeInstance }[] = [];

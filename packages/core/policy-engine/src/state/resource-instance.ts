@@ -123,6 +123,8 @@ export class ResourceInstance {
   pin: Pin | undefined = undefined;
   /** Whether its pin has prevented a move, a stop or a restart. */
   isKept = false;
+  /** The nodes that are not ready for it or for what must run beside it. Among equal scores, a higher rank loses. */
+  unreadiness: Map<NodeInstance, number> | undefined = undefined;
   /** For a failed instance, names a dependent that cannot be acted on. */
   neededBy: string | undefined = undefined;
   /** What an absent node may run without a record: the instance, or only its promoted role. */

@@ -159,10 +159,20 @@ function unpackFailure(context: UnpackContext, history: OperationHistory, failur
     return;
   }
   recordFailure(context, history, strategy.onFail, strategy.failRole, failures);
-  if (HARD_STATUSES.has(history.status)) banForHardError(history);
+  if (HARD_STATUSES.has(history.status) || isFaultOfHost(history)) banForHardError(history);
   else if (history.status === OP_STATUS.fatal) {
     adjustScoreEverywhere(context.state, banTarget(resource), -INFINITY_SCORE, 'fatal-error');
   }
+}
+
+/** A configuration error concerns only its node if that node has failed a check which another node has passed. */
+function isFaultOfHost({ status, node, resource }: OperationHistory): boolean {
+  return (
+    status === OP_STATUS.fatal &&
+    (node.status?.restrictions ?? []).some(
+      (each) => each.kind === 'unready' && each.resource === resource.id && !each.isUnfenceable,
+    )
+  );
 }
 
 /** Returns the resource to ban after a failure: the whole clone for an anonymous instance. */

@@ -9,7 +9,13 @@ import {
   primitive,
 } from '@holdfast/in-memory-cluster';
 import { changeToJson, diffConfigurations, EMPTY_CONFIGURATION } from '@holdfast/model';
-import { type DrainAnswer, type DrainRequest, warningsOf } from '@holdfast/protocol';
+import {
+  type DrainAnswer,
+  type DrainRequest,
+  findingsToText,
+  UNREADY_ATTRIBUTE,
+  warningsOf,
+} from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 
 /** Returns a cluster in which `web` runs, and the node that runs it. */
@@ -87,6 +93,18 @@ describe('a drain', () => {
     world.run(1000);
     expect(repeat(world, host, 'acquire', 'moving')?.reason).toContain(`web would not run without ${host}`);
     expect(world.where('web')).toEqual([host]);
+  });
+
+  test.each([
+    ['unready', 'waiting'],
+    ['ahead', 'moving'],
+  ] as const)('to a node that is %s is %s', (state, expected) => {
+    const { world, host, other } = running(['n1', 'n2']);
+    const value = findingsToText([{ resource: 'web', state, reason: 'a file differs' }]) ?? null;
+    const attribute = { node: other, name: UNREADY_ATTRIBUTE, value, lifetime: 'reboot' } as const;
+    world.request(other, { kind: 'attribute', ...attribute, origin: 'test' });
+    world.run(3000);
+    expect(repeat(world, host, 'acquire', 'moving')?.state).toBe(expected);
   });
 
   test('that has timed out cannot be cleared while its command runs', () => {

@@ -62,7 +62,7 @@ export function obstacleToBegin(
   const isCost = ({ resource, blocksWrites }: LostService) =>
     blocksWrites &&
     view.costs.some(({ database, kind }) => database === resource && kind === 'waiting-writes');
-  const lost = stops.find((each) => !devices.has(each.resource) && !isCost(each));
+  const lost = stops.find((each) => !devices.has(each.resource) && !each.isUncertain && !isCost(each));
   if (lost === undefined) return undefined;
   const absent = lost.lacksReadyNode ? 'would have no ready node' : 'would not run';
   const degraded = lost.blocksWrites ? 'would commit no writes' : 'would have no promoted instance';

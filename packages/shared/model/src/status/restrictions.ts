@@ -44,12 +44,15 @@ export type Restriction =
       readonly role?: 'Promoted';
       readonly reason: HoldReason;
     }
-  /** The primitive starts on this node only if no other node can run it. With `isAhead`, that is only reported. */
+  /** The node has failed a check for the primitive, and so loses a tie with another node. */
   | {
       readonly kind: 'unready';
       readonly resource: string;
       readonly obstacle: string;
+      /** Set if only files differ, which may do no harm. */
       readonly isAhead?: true;
+      /** Set if the primitive could not fail over from this node. It then starts there only as a last resort. */
+      readonly isUnfenceable?: true;
     }
   /** The instance on this node was started behind the cluster's back, while the node `owner` had the primitive. */
   | { readonly kind: 'stray'; readonly resource: string; readonly owner: string }
