@@ -24,6 +24,8 @@ interface Drift {
   readonly file: string;
   readonly damage?: string;
   readonly finding: RegExp;
+  /** @default 'unready' */
+  readonly state?: 'ahead';
 }
 
 const SLEEP = 'ExecStart=/bin/sleep infinity';
@@ -82,6 +84,12 @@ const DRIFTS: Readonly<Record<string, Drift>> = {
     file: '/etc/systemd/system/edited.service',
     damage: `echo Nice=1 >> $file; ${OLD}`,
     finding: /edited.service differs/,
+    state: 'ahead',
+  },
+  required: {
+    unit: `${SLEEP}\n[Unit]\nRequires=helper.service`,
+    file: '/etc/systemd/system/helper.service',
+    finding: /required unit helper.service does not exist/,
   },
   secret: {
     unit: SLEEP,
@@ -120,6 +128,7 @@ cp /mnt/shared/*.service /mnt/shared/*.timer /etc/systemd/system/; systemctl dis
 
 const NOTE = (what: string) => `echo %H ${what} >> /mnt/shared/log`;
 const UNITS = {
+  'helper.service': `[Service]\n${SLEEP}`,
   'late.service': `[Unit]\nPartOf=whole.service\n[Service]\nExecStart=/bin/sh -c '${NOTE('started')}; sleep 3; exec python3 -m http.server 8080'\nExecReload=/bin/sh -c '${NOTE('reloaded')}'`,
   'whole.service':
     '[Unit]\nWants=late.service skipped.service\n[Service]\nType=oneshot\nExecStart=/bin/true\nRemainAfterExit=on',
@@ -190,9 +199,10 @@ describe.skipIf(reason)('a pair of systemd hosts', { timeout: 600_000 }, () => {
     await forEach(({ damage = 'rm -r $file' }, id) => `cp -a $file /root/${id}; ${damage}`);
     const sinceMs = performance.now();
     await until('every finding', 60_000, async () => {
-      const found = (await findings()).filter(({ state }) => state === 'unready');
+      const found = await findings();
       const open = drifts.filter(
-        ([id, { finding }]) => !found.some((each) => each.resource === id && finding.test(each.reason)),
+        ([id, { finding, state = 'unready' }]) =>
+          !found.some((each) => each.resource === id && each.state === state && finding.test(each.reason)),
       );
       if (open.length > 0)
         throw new Error(`${open.map(([id]) => id)} in ${JSON.stringify(await findings())}`);
@@ -216,6 +226,38 @@ describe.skipIf(reason)('a pair of systemd hosts', { timeout: 600_000 }, () => {
     await allReady();
     await m1.type('holdfast node standby m1');
     await runsOn('redis-server', m2).finally(() => m1.type('holdfast node online m1'));
+  });
+
+  test('checks a unit as it would start, and misses nothing that an earlier step supplies', async () => {
+    const haproxy = (rest: string) => `[Service]\\nExecStart=/usr/sbin/haproxy -db -f ${rest}`;
+    const units = {
+      grouped: haproxy('/opt/u/group.cfg\\nUser=shop\\nSupplementaryGroups=backup'),
+      relative: haproxy('open.cfg\\nWorkingDirectory=/opt/u'),
+      linked: `[Service]\\n${SLEEP}\\nEnvironmentFile=/etc/linked.env`,
+      installed: '[Service]\\nExecStartPre=/bin/cp /bin/sleep /opt/u/sleep\\nExecStart=/opt/u/sleep infinity',
+    };
+    await pair.onBoth(`set -e; mkdir /opt/u; cd /opt/u; touch env
+      printf 'frontend one\\n bind :8091\\n' > group.cfg; chgrp backup group.cfg; chmod 640 group.cfg
+      printf 'frontend two\\n bind :8092\\n' > open.cfg
+      ${Object.entries(units)
+        .map(([id, text]) => `printf '${text}\\n' > /etc/systemd/system/${id}.service`)
+        .join('\n')}
+      systemctl daemon-reload`);
+    await run(
+      [
+        'primitive link ocf:heartbeat:symlink params link=/etc/linked.env target=/opt/u/env',
+        ...Object.keys(units).map((id) => `primitive ${id} systemd:${id}`),
+      ],
+      ['link', ...Object.keys(units)],
+    );
+    const settled = await until('the first checks', 90_000, async () => {
+      const found = await findings();
+      return found.length > 0 && !JSON.stringify(found).includes('first check') && found;
+    });
+    expect(settled.map(({ resource, state }) => `${resource} ${state}`).sort()).toEqual([
+      'installed unchecked',
+      'linked unchecked',
+    ]);
   });
 
   test('finds nothing wrong with the surveyed services, and tests their configurations', async () => {

@@ -11,7 +11,8 @@ export { readSecret } from './secrets/read-secret.ts';
 export { resolveSecrets } from './secrets/resolve-secrets.ts';
 export { raisePriority, restorePriority, useRealTimeScheduling } from './spawner/cpu-priority.ts';
 export { dropOomProtection } from './spawner/oom-protection.ts';
-export { configurationTestOf, hasKnownServer } from './systemd/configuration-tests.ts';
+export { configurationTestOf, environmentOf, hasKnownServer } from './systemd/configuration-tests.ts';
+export { processesOf } from './systemd/control-group.ts';
 export { busyService, takeDueReload } from './systemd/daemon-reload.ts';
 export { hasLoadedDropIn } from './systemd/drop-in.ts';
 export { runningSystemctl, showUnits } from './systemd/known-units.ts';
@@ -20,14 +21,16 @@ export { asUserOf } from './systemd/unit-checks.ts';
 export { GUARD_FILE, guardedNames, UnitGuards } from './systemd/unit-guard.ts';
 export { guardedAgentOf, unitOf } from './systemd/unit-name.ts';
 export {
+  commandsOf,
   createdDirectories,
   environmentFilesOf,
   hasOwnRoot,
   type NeededFile,
   neededFiles,
+  serverCommandOf,
 } from './systemd/unit-needs.ts';
 export { UnitPermits } from './systemd/unit-permits.ts';
-export { isDown, type SystemctlQuery, type UnitProperties } from './systemd/unit-properties.ts';
+export { isDown, type SystemctlQuery, type UnitProperties, unitsIn } from './systemd/unit-properties.ts';
 export { readUnits, risksAmong, unitRisks } from './systemd/unit-risks.ts';
 export { servingUnits } from './systemd/unit-verdict.ts';
 export { wantedUnits } from './systemd/wanted-units.ts';

@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { commandsOf, hasOwnRoot } from './unit-needs.ts';
+import { hasOwnRoot, serverCommandOf } from './unit-needs.ts';
 import type { UnitProperties } from './unit-properties.ts';
 
 /** Returns the command that tests a server's configuration, given the one that starts it; nothing if there is none. */
@@ -27,7 +27,10 @@ const TESTS: Readonly<Record<string, Test>> = {
       args.find((each) => each.startsWith('--config.file='))?.split('=')[1] ??
       options(args, '--config.file')[1];
     const file = own ?? (program === '/usr/bin/prometheus' ? '/etc/prometheus/prometheus.yml' : undefined);
-    return file === undefined ? undefined : [`${dirname(program)}/promtool`, 'check', 'config', file];
+    // The full test also demands files without which the server starts.
+    return file === undefined
+      ? undefined
+      : [`${dirname(program)}/promtool`, 'check', 'config', '--syntax-only', file];
   },
   pg_ctlcluster: (_, args) => {
     const [, version, name] = /(?:^| )(\d+(?:\.\d)?)[- ](\S+) start/.exec(args.join(' ')) ?? [];
@@ -42,7 +45,7 @@ const TESTS: Readonly<Record<string, Test>> = {
 
 /** Whether one of the tests may apply to a unit. */
 export function hasKnownServer(unit: UnitProperties): boolean {
-  return !hasOwnRoot(unit) && Object.hasOwn(TESTS, basename(commandsOf(unit).at(-1)?.[0] ?? ''));
+  return !hasOwnRoot(unit) && Object.hasOwn(TESTS, basename(serverCommandOf(unit)[0] ?? ''));
 }
 
 /**
@@ -55,7 +58,7 @@ export function configurationTestOf(
 ):
   | { readonly command: readonly string[]; readonly environment: Readonly<Record<string, string>> }
   | undefined {
-  const [program = '', ...words] = commandsOf(unit).at(-1) ?? [];
+  const [program = '', ...words] = serverCommandOf(unit);
   const environment = environmentOf(unit, environmentTexts);
   const expanded = words.map((word) =>
     word.replace(/\$\{?(\w+)\}?/g, (_, name: string) => environment[name] ?? ''),
@@ -71,7 +74,11 @@ function options(args: readonly string[], ...names: readonly string[]): string[]
   return args.flatMap((each, at) => (names.includes(each) ? args.slice(at, at + 2) : []));
 }
 
-function environmentOf({ Environment }: UnitProperties, texts: readonly string[]): Record<string, string> {
+/** @param texts the contents of the unit's environment files */
+export function environmentOf(
+  { Environment }: UnitProperties,
+  texts: readonly string[],
+): Record<string, string> {
   const unquoted = (text: string) => text.replace(/^(["'])(.*)\1$/, '$2');
   const own = (Environment.match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? []).map(unquoted);
   const assignments = [...own, ...texts.flatMap((text) => text.split('\n'))].flatMap((line) => {

@@ -6,6 +6,10 @@ import type { UnitOperation } from './unit-operation.ts';
 import type { UnitProperties } from './unit-properties.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
+/** Takes a user, a group and further groups. The user keeps the groups of the account, as under systemd. */
+const AS_USER = `u=$1 g=\${2:-$(id -g -- "$1")} groups=--init-groups
+[ -z "$3" ] || groups=--groups=$(echo $(id -G -- "$1") $3 | tr ' ' ,)
+shift 3; exec setpriv --reuid="$u" --regid="$g" "$groups" -- "$@"`;
 
 /** Returns what is wrong with the parameters of a unit's checks, or undefined if they are valid. */
 export function invalidUnitCheck({ attributes }: AgentRun): string | undefined {
@@ -28,7 +32,8 @@ export async function unansweredCheck({
   const timeoutMs = Math.max(1, Math.min(configuredMs, context.remainingMs()));
   const problem = await serviceProblem(run.attributes, timeoutMs, async (shell, words, env) => {
     const { ready_user: User } = run.attributes;
-    const owner = User === undefined ? (await session.read(name)).unit : { User, Group: '' };
+    const owner =
+      User === undefined ? (await session.read(name)).unit : { User, Group: '', SupplementaryGroups: '' };
     const isRoot = User === undefined && ['', 'root', '0'].includes(owner.User);
     const unsafe = isRoot && (await unsafeCheck(run.attributes));
     if (unsafe) return unsafe;
@@ -50,17 +55,9 @@ export async function unansweredCheck({
 
 /** A check reads files that the unit's user may be able to write, so it must have no more rights than that user. */
 export function asUserOf(
-  { User, Group }: Pick<UnitProperties, 'User' | 'Group'>,
+  { User, Group, SupplementaryGroups }: Pick<UnitProperties, 'User' | 'Group' | 'SupplementaryGroups'>,
   command: readonly string[],
 ): readonly string[] {
   if (User === '' || User === 'root') return command;
-  return [
-    '/bin/sh',
-    '-c',
-    'u=$1 g=${2:-$(id -g -- "$1")}; shift 2; exec setpriv --reuid="$u" --regid="$g" --init-groups -- "$@"',
-    'sh',
-    User,
-    Group,
-    ...command,
-  ];
+  return ['/bin/sh', '-c', AS_USER, 'sh', User, Group, SupplementaryGroups, ...command];
 }

@@ -26,6 +26,15 @@ export function commandsOf({ ExecStartPre, ExecStart }: UnitProperties): string[
   return [...parse(ExecStartPre, false), ...parse(ExecStart, true)];
 }
 
+/** Returns the words of a unit's main command or, if that is a script that ends with `exec`, of the command there. */
+export function serverCommandOf(unit: UnitProperties): string[] {
+  const words = commandsOf(unit).at(-1) ?? [];
+  const isScript = /^(?:ba|da)?sh$/.test(basename(words[0] ?? '')) && words[1] === '-c';
+  const rest = words.slice(words.lastIndexOf('exec') + 1);
+  const isLast = words.includes('exec') && isPlainPath(rest[0] ?? '') && !/[;&|]/.test(rest.join(''));
+  return isScript && isLast ? rest : words;
+}
+
 export function programsOf(unit: UnitProperties): string[] {
   return commandsOf(unit).map(([program = '']) => program);
 }
@@ -43,7 +52,7 @@ export function neededFiles(unit: UnitProperties, texts: readonly string[]): Nee
   );
   const hasDefaults = settings.some(([name]) => name.startsWith('SetCredential'));
   return [
-    ...as('program', programsOf(unit)),
+    ...as('program', [...new Set([...programsOf(unit), ...serverCommandOf(unit).slice(0, 1)])]),
     ...as('script', commandsOf(unit).flatMap(scriptOf)),
     ...as(
       'environment file',

@@ -36,6 +36,7 @@ const PROPERTIES = [
   'ActiveEnterTimestampMonotonic',
   'User',
   'Group',
+  'SupplementaryGroups',
   'DynamicUser',
   'Environment',
   'EnvironmentFiles',

@@ -129,6 +129,7 @@ export class Observers {
     this.readiness = new ReadinessWatcher({
       seen,
       units,
+      query: () => systemctlQuery(runner, CHECK_TIMEOUT_MS),
       runner,
       runAgent: (run) => node.monitors.runOutOfBand(run),
       metadataOf: node.runners.metadataOf,

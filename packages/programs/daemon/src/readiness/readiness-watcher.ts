@@ -1,5 +1,5 @@
-import { hasKnownServer, isPackageManagerRunning, unitOf } from '@holdfast/executor';
-import type { Configuration } from '@holdfast/model';
+import { isPackageManagerRunning, unitOf } from '@holdfast/executor';
+import { OCF } from '@holdfast/model';
 import {
   type DaemonView,
   findingsToText,
@@ -10,19 +10,13 @@ import {
 } from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
 import type { PeerServiceClient, PeerServices } from '../peers/peer-services.ts';
-import { type AbsentStorage, type CheckResult, unchecked, unready, worstOf } from './check-result.ts';
-import { mountsOnDemand } from './host-files.ts';
-import { type CheckRunners, checkByAgent, checkByCommand, checkConfiguration } from './program-checks.ts';
+import { type CheckResult, unchecked, worstOf } from './check-result.ts';
+import { type ControlKind, type ControlResponse, Controls } from './controls.ts';
+import { fileSetOf, HostChecks, type HostChecksOptions, hasTest, SYSTEMD_IS_SILENT } from './host-checks.ts';
 import { RecurringCheck } from './recurring-check.ts';
-import {
-  FILES_SERVICE,
-  type FileSet,
-  type FilesRequest,
-  type FilesResponse,
-  SameFiles,
-} from './same-files.ts';
-import { type Storage, type Subject, subjectsOf } from './subjects.ts';
-import { Accounts, checkUnitFiles } from './unit-files-check.ts';
+import { FILES_SERVICE, type FilesRequest, type FilesResponse, SameFiles } from './same-files.ts';
+import { isShallow } from './stock-agents.ts';
+import { type Subject, type Subjects, subjectsOf } from './subjects.ts';
 import type { UnitWatcher } from './unit-watcher.ts';
 
 /** The pause between rounds. A round runs at most one test or agent, which bounds the cost of those. */
@@ -50,11 +44,9 @@ interface Watched {
   readonly checks: Map<Kind, RecurringCheck>;
 }
 
-export interface ReadinessWatcherOptions extends Omit<CheckRunners, 'isClusterAddress'> {
+export interface ReadinessWatcherOptions extends HostChecksOptions {
   readonly seen: Pick<DaemonView, 'self' | 'configuration' | 'attributesOf' | 'request'>;
   readonly units: Pick<UnitWatcher, 'unitsOf' | 'read' | 'upgrading'>;
-  /** Returns those of the agents that are not installed on this host. */
-  readonly missing: (agents: readonly string[]) => Promise<readonly string[]>;
   readonly services: PeerServices;
   readonly onError: (error: unknown) => void;
 }
@@ -67,9 +59,8 @@ export class ReadinessWatcher implements Observer {
   readonly #options: ReadinessWatcherOptions;
   readonly #files = new SameFiles();
   readonly #activeNodes: PeerServiceClient<FilesRequest, FilesResponse>;
-  #configured: readonly unknown[] = [];
-  #subjects = new Map<string, Subject>();
-  #storage: readonly Storage[] = [];
+  readonly #controls: Controls;
+  #read: { readonly from: readonly unknown[]; readonly subjects: Subjects } | undefined;
   #watched = new Map<string, Watched>();
   #status: StatusReport | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -81,6 +72,9 @@ export class ReadinessWatcher implements Observer {
   constructor(options: ReadinessWatcherOptions) {
     this.#options = options;
     this.#activeNodes = options.services.offer(FILES_SERVICE, (request) => this.#answer(request));
+    this.#controls = new Controls(options.services, (kind, ids) =>
+      this.#enqueue(() => this.#runControl(kind, ids)),
+    );
   }
 
   start(): void {
@@ -99,12 +93,40 @@ export class ReadinessWatcher implements Observer {
   /** Handles a standby's request for the files of resources that run here. */
   #answer(request: FilesRequest): Promise<FilesResponse> {
     const setOf = (id: string) => {
-      const subject = this.#subjects.get(id);
-      return subject && this.#fileSetOf(subject);
+      const subject = this.#subjects().subjects.get(id);
+      return subject && fileSetOf(subject, this.#options.units);
     };
-    const answer = this.#answering.then(() => this.#files.answer(request, setOf));
+    return this.#enqueue(() => this.#files.answer(request, setOf));
+  }
+
+  /** The requests of the standbys are served one at a time too. */
+  #enqueue<T>(serve: () => Promise<T>): Promise<T> {
+    const answer = this.#answering.then(serve);
     this.#answering = answer.catch(() => undefined);
     return answer;
+  }
+
+  /** Repeats checks that have failed on a standby. */
+  async #runControl(kind: ControlKind, ids: readonly string[]): Promise<ControlResponse> {
+    const resources = this.#timer === undefined ? [] : (this.#status?.resources ?? []);
+    const { subjects } = this.#subjects();
+    const active = resources.flatMap(({ id, nodes, managed, maintenance }) =>
+      ids.includes(id) && managed && !maintenance && nodes.includes(this.#options.seen.self)
+        ? (subjects.get(id) ?? [])
+        : [],
+    );
+    const checks = await this.#hostChecks(resources);
+    const results = await checks.checkFiles(
+      kind === 'files' ? active.map((each) => ({ ...each, isSuspect: true })) : [],
+    );
+    if (kind === 'program') for (const each of active) results.set(each.id, await checks.runProgram(each));
+    const answered = [...results].filter(([, result]) => result !== SYSTEMD_IS_SILENT);
+    // The files are many checks in one, and a directory that systemd creates is not checked on any node.
+    const passes = (result: CheckResult) => (kind === 'files' ? result?.state !== 'unready' : !result);
+    return {
+      passed: answered.flatMap(([id, result]) => (passes(result) ? id : [])),
+      failed: answered.flatMap(([id, result]) => (passes(result) ? [] : id)),
+    };
   }
 
   /** Makes the node's attributes match its findings. They outlive a daemon, and are cleared after fencing. */
@@ -148,8 +170,7 @@ export class ReadinessWatcher implements Observer {
     const isBusy = status?.transition?.state === 'running' || status?.transition?.state === 'computing';
     if (!status?.quorate || own?.state !== 'online' || own.witness || isBusy) return;
     if (this.#roundSinceMs !== undefined) return this.publish();
-    this.#readConfiguration(this.#options.seen.configuration().configuration);
-    this.#select(own.maintenance ? [] : status.resources);
+    this.#select(own.maintenance ? [] : status.resources, rejectedHere(status, own.name));
     this.#roundSinceMs = performance.now();
     try {
       await this.#runDue(status);
@@ -159,24 +180,32 @@ export class ReadinessWatcher implements Observer {
     await this.publish();
   }
 
-  #readConfiguration(configuration: Configuration): void {
-    const lists = [configuration.resources, configuration.templates, configuration.resourceDefaults];
-    if (lists.every((list, at) => list === this.#configured[at])) return;
-    this.#configured = lists;
-    const { subjects, storage } = subjectsOf(configuration);
-    this.#subjects = new Map(subjects.map((each) => [each.id, each]));
-    this.#storage = storage;
-    this.#files.keepOnly(new Set(this.#subjects.keys()));
+  #subjects(): Subjects {
+    const { configuration } = this.#options.seen.configuration();
+    const { resources, templates, resourceDefaults, constraints, tags } = configuration;
+    const from = [resources, templates, resourceDefaults, constraints, tags];
+    if (this.#read?.from.every((list, at) => list === from[at])) return this.#read.subjects;
+    this.#read = { from, subjects: subjectsOf(configuration) };
+    this.#files.keepOnly(new Set(this.#read.subjects.subjects.keys()));
+    return this.#read.subjects;
+  }
+
+  #hostChecks(resources: StatusReport['resources']): Promise<HostChecks> {
+    const here = resources.flatMap(({ id, nodes }) => (nodes.includes(this.#options.seen.self) ? id : []));
+    return HostChecks.of(this.#options, this.#subjects(), new Set(here));
   }
 
   /** Watches the resources that the cluster may start here. A changed definition is checked again. */
-  #select(resources: StatusReport['resources']): void {
+  #select(resources: StatusReport['resources'], rejected: ReadonlySet<string>): void {
+    const { subjects } = this.#subjects();
     const watched = new Map<string, Watched>();
     for (const { id, nodes, managed, maintenance, disabled } of resources) {
-      const subject = this.#subjects.get(id);
+      const subject = subjects.get(id);
+      const known = this.#watched.get(id);
+      if (known && rejected.has(id)) watched.set(id, known);
       if (!subject || !managed || maintenance || disabled || nodes.includes(this.#options.seen.self))
         continue;
-      const known = this.#watched.get(id);
+      if (watched.has(id)) continue;
       const checks =
         known?.subject.definition === subject.definition ? known.checks : new Map<Kind, RecurringCheck>();
       const kinds = this.#kindsOf(subject, nodes.length === 1 || checks.has('same'));
@@ -186,19 +215,25 @@ export class ReadinessWatcher implements Observer {
       });
     }
     this.#watched = watched;
+    this.#controls.keepOnly((id) => watched.has(id));
   }
 
-  #kindsOf({ agent, primitive, test, sameFiles }: Subject, hasActiveNode: boolean): Kind[] {
+  #kindsOf(subject: Subject, hasActiveNode: boolean): Kind[] {
+    const { agent, primitive, test, sameFiles } = subject;
+    const { units } = this.#options;
     const kinds: Kind[] = test.isEnabled ? ['files'] : [];
-    const hasTest = test.command !== undefined || this.#options.units.unitsOf(agent).some(hasKnownServer);
-    if (test.isEnabled && (hasTest || primitive.class === 'ocf')) kinds.push(hasTest ? 'test' : 'agent');
-    const hasFiles = sameFiles.length > 0 || (test.isEnabled && unitOf(agent) !== undefined);
+    if (test.isEnabled && hasTest(subject, units)) kinds.push('test');
+    else if (test.isEnabled && primitive.class === 'ocf') kinds.push('agent');
+    const hasFiles =
+      sameFiles.length > 0 ||
+      (test.isEnabled && (unitOf(agent) !== undefined || fileSetOf(subject, units).configuration.length > 0));
     return hasFiles && hasActiveNode ? [...kinds, 'same'] : kinds;
   }
 
   async #runDue(status: StatusReport): Promise<void> {
+    const rejected = rejectedHere(status, this.#options.seen.self);
     const all = [...this.#watched.values()].flatMap(({ subject, checks }) =>
-      [...checks].map(([kind, check]) => ({ subject, kind, check })),
+      rejected.has(subject.id) ? [] : [...checks].map(([kind, check]) => ({ subject, kind, check })),
     );
     // The rounds are not exact, so a check that is nearly due does not wait for another one.
     const dueMs = performance.now() + ROUND_MS / 2;
@@ -212,104 +247,71 @@ export class ReadinessWatcher implements Observer {
       const shown = isNew && isPackageManagerRunning() ? unchecked('a package manager is running') : result;
       check.record(shown, performance.now(), shown === result ? intervalMs : least);
     };
-    const storage = await this.#absentStorage(status);
-    const files = due.filter(({ kind }) => kind === 'files');
-    const ofFiles = await this.#checkFiles(
-      files.map(({ subject, check }) => ({ ...subject, isSuspect: check.isSuspect })),
-      storage,
-    );
-    for (const each of files) record(each, ofFiles.get(each.subject.id));
     const activeNodes = new Map(
       status.resources.map(({ id, nodes }) => [id, nodes.length === 1 ? nodes[0] : undefined]),
     );
+    const recordControlled = async (kind: ControlKind, some: typeof due, found: Map<string, CheckResult>) => {
+      const runs = some.map(({ subject: { id, test } }) => ({
+        id,
+        activeNode: activeNodes.get(id),
+        timeoutMs: test.timeoutMs,
+        result: found.get(id),
+      }));
+      const results = await this.#controls.judge(kind, runs, performance.now());
+      for (const each of some) record(each, results.get(each.subject.id));
+    };
+    const checks = await this.#hostChecks(status.resources);
+    const files = due.filter(({ kind }) => kind === 'files');
+    const suspects = files.map(({ subject, check }) => ({ ...subject, isSuspect: check.isSuspect }));
+    await recordControlled('files', files, await checks.checkFiles(suspects));
     const byNode = Map.groupBy(
       due.filter(({ kind }) => kind === 'same'),
       ({ subject }) => activeNodes.get(subject.id),
     );
     byNode.delete(undefined);
     for (const [node = '', group] of [...byNode].slice(0, MAX_ASKED)) {
-      const sets = group.map(({ subject }) => this.#fileSetOf(subject));
-      const results = await this.#files.compare(sets, { node, storage }, (request) =>
+      const sets = group.map(({ subject }) => fileSetOf(subject, this.#options.units));
+      const comparison = { node, skipped: checks.skipped, isPrepared: (id: string) => checks.isPrepared(id) };
+      const results = await this.#files.compare(sets, comparison, (request) =>
         this.#activeNodes.ask(node, request),
       );
-      for (const each of group) record(each, results.get(each.subject.id));
+      for (const each of group) {
+        // A finding matters most when the active node is lost.
+        const last = each.check.result?.state === 'unchecked' ? undefined : each.check.result;
+        record(
+          each,
+          results ? results.get(each.subject.id) : (last ?? unchecked(`${node} does not compare its files`)),
+        );
+      }
     }
     // The first runs of many agents must not keep the tests waiting.
     const programs = due.filter(({ kind }) => kind === 'test' || kind === 'agent');
     const program =
       programs.find(({ kind, check }) => kind === 'test' && check.dueMs < dueMs - 2 * ROUND_MS) ??
       programs[0];
-    if (program && this.#timer !== undefined)
-      record(program, await this.#runProgram(program.subject, storage));
-  }
-
-  async #checkFiles(
-    subjects: readonly (Subject & { readonly isSuspect: boolean })[],
-    storage: AbsentStorage,
-  ): Promise<Map<string, CheckResult>> {
-    const { units, missing, runner } = this.#options;
-    const agentsOf = (some: typeof subjects) => [...new Set(some.map(({ agent }) => agent))];
-    const ofUnits = subjects.filter(({ agent }) => unitOf(agent) !== undefined);
-    // A finding must not rest on an old reading of the unit. Where many are missing, the regular reading suffices.
-    const stale = agentsOf(
-      ofUnits.filter(({ agent, isSuspect }) => isSuspect || units.unitsOf(agent).length === 0),
-    );
-    const isFresh = stale.length === 0 || (await units.read(stale.slice(0, LONG_LIST)));
-    const others = agentsOf(subjects).filter((agent) => unitOf(agent) === undefined);
-    const absent = new Set(others.length === 0 ? [] : await missing(others));
-    const accounts = new Accounts(runner);
-    const results = new Map<string, CheckResult>();
-    for (const { id, agent } of subjects) {
-      const own = units.unitsOf(agent);
-      if (unitOf(agent) === undefined)
-        results.set(id, absent.has(agent) ? unready(`the agent ${agent} is not installed`) : undefined);
-      else if (own.length === 0 || (!isFresh && stale.includes(agent)))
-        results.set(id, unchecked('systemd has not answered'));
-      else results.set(id, await checkUnitFiles(own, storage, accounts));
-    }
-    return results;
-  }
-
-  #runProgram(subject: Subject, storage: AbsentStorage): Promise<CheckResult> {
-    const { seen, units } = this.#options;
-    const isClusterAddress = (address: string) =>
-      JSON.stringify(seen.configuration().configuration.resources)
-        .split(/[^\da-f.:]+/i)
-        .includes(address);
-    const runners = { ...this.#options, isClusterAddress };
-    if (subject.test.command !== undefined) return checkByCommand(subject, storage, runners);
-    if (subject.primitive.class === 'ocf') return checkByAgent(subject, storage, runners);
-    return checkConfiguration(subject, units.unitsOf(subject.agent), storage, runners);
-  }
-
-  async #absentStorage({ resources }: StatusReport): Promise<AbsentStorage> {
-    const { seen, units } = this.#options;
-    const here = new Set(resources.flatMap(({ id, nodes }) => (nodes.includes(seen.self) ? id : [])));
-    const absent = this.#storage.filter(({ id }) => !here.has(id));
-    const pointOf = ({ agent, directory }: Storage) =>
-      /:filesystem$/i.test(agent)
-        ? directory
-        : /\.(?:auto)?mount$/.test(agent)
-          ? units.unitsOf(agent)[0]?.Where
-          : '';
-    const directories = [...absent.flatMap((each) => pointOf(each) || []), ...(await mountsOnDemand())];
-    const isAnywhere = absent.some((each) => /zfs/i.test(each.agent) || pointOf(each) === undefined);
-    return {
-      directories: directories.filter((each) => each.startsWith('/')),
-      isAny: absent.some((each) => pointOf(each) !== '') || isAnywhere,
-      isAnywhere,
-    };
-  }
-
-  #fileSetOf({ id, agent, sameFiles, test }: Subject): FileSet {
-    const names = [unitOf(agent) ?? [], this.#options.units.unitsOf(agent).map(({ name }) => name)].flat();
-    return { id, sameFiles, units: test.isEnabled ? names : [] };
+    if (!program || this.#timer === undefined) return;
+    const result = await checks.runProgram(program.subject);
+    await recordControlled('program', [program], new Map([[program.subject.id, result]]));
   }
 }
 
+/**
+ * Returns the resources whose agents have reported a configuration error on a node. A finding confines that error to
+ * the node, so it must last until the failure is cleared.
+ */
+function rejectedHere({ failures }: StatusReport, self: string): Set<string> {
+  return new Set(
+    failures.flatMap(({ resource, node, rcCode }) =>
+      node === self && rcCode === OCF.notConfigured ? resource : [],
+    ),
+  );
+}
+
 /** Returns why the checks of a resource leave something out. */
-function omissionOf({ primitive, test }: Subject): CheckResult {
+function omissionOf({ agent, primitive, test }: Subject): CheckResult {
   if (!test.isEnabled) return unchecked('its validate-all operation is disabled');
+  if (isShallow(agent) && test.command === undefined)
+    return unchecked('the validate-all action of its agent does not test its configuration');
   return primitive.class === 'lsb' && test.command === undefined
     ? unchecked('an init script has no test')
     : undefined;

@@ -1,4 +1,4 @@
-import type { CheckResult } from './check-result.ts';
+import { type CheckResult, essenceOf } from './check-result.ts';
 
 const SUSPECT_MS = 10_000;
 
@@ -31,10 +31,7 @@ export class RecurringCheck {
       this.dueMs = Math.min(this.dueMs, confirmedMs);
       return;
     }
-    // Programs print times and process IDs, and each new text would be written to the log.
-    const [before, now] = [this.result, result].map(
-      (each) => `${each?.state} ${each?.reason.replace(/\d+/g, '')}`,
-    );
-    if (before !== now) this.result = result;
+    // Each new text would be written to the log.
+    if (essenceOf(this.result) !== essenceOf(result)) this.result = result;
   }
 }

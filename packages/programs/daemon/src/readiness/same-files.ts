@@ -1,96 +1,102 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, type Stats } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
-import { GUARD_FILE } from '@holdfast/executor';
 import { codec } from '@holdfast/model';
 import type { PeerService } from '../peers/peer-services.ts';
-import { type AbsentStorage, type CheckResult, unchecked, unready } from './check-result.ts';
-import { appearsLater, isAbsence, isBelow } from './host-files.ts';
+import { type CheckResult, unchecked, worstOf } from './check-result.ts';
+import {
+  type Entry,
+  FileLister,
+  type FileSet,
+  type Listing,
+  type Listings,
+  matcherOf,
+  programsOf,
+  statIfAny,
+} from './file-listing.ts';
+import { appearsLater, isBelow } from './host-files.ts';
 
 /*
  * A standby compares its files with those of the active node. The digests travel only between the two daemons, because
  * the digest of a short secret could be guessed.
  */
 
-/** The limits for one resource. */
-const MAX_FILES = 500;
-const MAX_MEBIBYTES = 64;
-const MAX_DEPTH = 16;
-const UNIT_DIRECTORY = '/etc/systemd/system';
-
-/** What is compared for a resource. */
-export interface FileSet {
-  readonly id: string;
-  /** The entries of `same-files`. */
-  readonly sameFiles: readonly string[];
-  /** The names of its units. */
-  readonly units: readonly string[];
-}
-
-/** A file's path, its digest, and its modification time in epoch milliseconds. */
-type Entry = readonly [path: string, digest: string, modifiedMs: number];
-/** The files of a resource on one host, or why they could not be listed. */
-type Listing = readonly Entry[] | string;
-
 export interface FilesRequest {
-  /** The directories that the standby has not mounted. */
+  /** The paths that the standby gets only with the start of a resource. */
   readonly skipped: readonly string[];
   readonly digests: readonly (readonly [id: string, digest: string])[];
 }
 
 export interface FilesResponse {
-  /** The listings of the resources whose digests differ. */
-  readonly listings: readonly (readonly [id: string, listing: Listing])[];
+  /** The listings of the resources whose digests differ, or null for one that the node does not know yet. */
+  readonly listings: readonly (readonly [id: string, listings: Listings | null])[];
+  /** The programs that each resource runs on the node. */
+  readonly programs: readonly (readonly [id: string, paths: readonly string[]])[];
 }
+
+/** The standby's side of a comparison. */
+export interface Comparison {
+  /** The active node. */
+  readonly node: string;
+  readonly skipped: readonly string[];
+  /** Whether something that starts with a resource may write its files. */
+  readonly isPrepared: (id: string) => Promise<boolean>;
+}
+
+interface Difference {
+  readonly reason: string;
+  /** Whether the standby has less than the active node: no file, an older one, or less access. */
+  readonly isLack: boolean;
+}
+
+const READ_AND_EXECUTE = 0o555;
+const READ_BY_ALL = 0o004;
 
 const { lenient, list, scalar, text } = codec;
 const pairs = <T>() => list(scalar<readonly [string, T]>('must be a pair', Array.isArray), Infinity);
 
 export const FILES_SERVICE: PeerService<FilesRequest, FilesResponse> = {
-  protocol: '/holdfast/files/1',
+  protocol: '/holdfast/files/2',
   request: lenient({ skipped: list(text), digests: pairs<string>() }),
-  response: lenient({ listings: pairs<Listing>() }),
+  response: lenient({ listings: pairs<Listings | null>(), programs: pairs<readonly string[]>() }),
   timeoutMs: () => 20_000,
   // The checks run one at a time, so a lost node would hold up the others.
   needsLink: true,
 };
 
-/** Lists and compares the files that must be equal. A file is read again only after it has changed. */
+/** Compares the files that must be equal. */
 export class SameFiles {
-  readonly #digests = new Map<
-    string,
-    ReadonlyMap<string, { readonly stamp: string; readonly digest: string }>
-  >();
+  readonly #lister = new FileLister();
 
   /** Forgets the resources that are no longer configured. */
   keepOnly(ids: ReadonlySet<string>): void {
-    for (const id of this.#digests.keys()) if (!ids.has(id)) this.#digests.delete(id);
+    this.#lister.keepOnly(ids);
   }
 
   /**
-   * Compares the files of resources with those on their active node.
-   * @param ask sends a request to that node, and returns undefined if it does not respond
+   * Compares the files of resources with those on their active node. Returns undefined if that does not respond.
+   * @param ask sends a request to that node
    */
   async compare(
     sets: readonly FileSet[],
-    { node, storage }: { readonly node: string; readonly storage: AbsentStorage },
+    comparison: Comparison,
     ask: (request: FilesRequest) => Promise<FilesResponse | undefined>,
-  ): Promise<Map<string, CheckResult>> {
-    const own = new Map<string, Listing>();
-    for (const set of sets) own.set(set.id, await this.#list(set, storage.directories));
-    const response = await ask({
-      skipped: storage.directories,
-      digests: [...own].map(([id, listing]) => [id, digestOf(listing)]),
-    });
-    const theirs = new Map(response?.listings);
+  ): Promise<Map<string, CheckResult> | undefined> {
+    const { node, skipped } = comparison;
+    const listed: (readonly [FileSet, Listings])[] = [];
+    for (const set of sets) listed.push([set, await this.#lister.list(set, skipped)]);
+    const response = await ask({ skipped, digests: listed.map(([{ id }, own]) => [id, digestOf(own)]) });
+    if (!response) return undefined;
+    const different = new Map(response.listings);
+    const programs = new Map(response.programs);
     const results = new Map<string, CheckResult>();
-    for (const { id, sameFiles } of sets) {
-      const listing = own.get(id) ?? [];
-      const result = response
-        ? await difference(listing, theirs.get(id) ?? listing, node, storage)
-        : unchecked(`${node} does not compare its files`);
-      results.set(id, result ?? unmatched(sameFiles, listing, storage));
+    for (const [set, own] of listed) {
+      const theirs = different.has(set.id) ? different.get(set.id) : own;
+      results.set(
+        set.id,
+        theirs
+          ? ((await judge(set, own, theirs, comparison)) ??
+              (await missingProgram(programs.get(set.id) ?? [], comparison)))
+          : unchecked(`${node} has not read its definition yet`),
+      );
     }
     return results;
   }
@@ -100,115 +106,129 @@ export class SameFiles {
     { digests, skipped }: FilesRequest,
     setOf: (id: string) => FileSet | undefined,
   ): Promise<FilesResponse> {
-    const listings: [string, Listing][] = [];
+    const listings: [string, Listings | null][] = [];
+    const programs: [string, string[]][] = [];
     for (const [id, digest] of digests) {
       const set = setOf(id);
-      const listing = set ? await this.#list(set, skipped) : 'the active node does not know it';
-      if (digestOf(listing) !== digest) listings.push([id, listing]);
+      const own = set ? await this.#lister.list(set, skipped) : null;
+      if (!own || digestOf(own) !== digest) listings.push([id, own]);
+      programs.push([id, await programsOf(set?.processes ?? [])]);
     }
-    return { listings };
-  }
-
-  async #list({ id, sameFiles, units }: FileSet, skipped: readonly string[]): Promise<Listing> {
-    const invalid = sameFiles.find((each) => !/^!?\/[^*?]*$/.test(each));
-    if (invalid !== undefined) return `same-files: "${invalid}" is not an absolute path without wildcards`;
-    const paths = sameFiles.map((each) => each.replace(/(?<=.)\/+$/, ''));
-    const excluded = [...skipped, ...paths.flatMap((each) => (each.startsWith('!') ? each.slice(1) : []))];
-    const found = new Map<string, Stats>();
-    try {
-      for (const path of [...unitPathsOf(units), ...paths.filter((each) => each.startsWith('/'))])
-        await collect(path, { found, excluded }, 0);
-      const bytes = [...found.values()].reduce((sum, { size }) => sum + size, 0);
-      if (bytes > MAX_MEBIBYTES * 2 ** 20) return `same-files has more than ${MAX_MEBIBYTES} MiB`;
-      return await this.#withDigests(id, found);
-    } catch (error) {
-      return error instanceof RangeError
-        ? error.message
-        : `a file cannot be compared: ${(error as Error).message}`;
-    }
-  }
-
-  async #withDigests(id: string, files: ReadonlyMap<string, Stats>): Promise<Entry[]> {
-    const before = this.#digests.get(id);
-    const now = new Map<string, { stamp: string; digest: string }>();
-    const entries: Entry[] = [];
-    for (const [path, { ino, size, mtimeMs, ctimeMs }] of files) {
-      const stamp = `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
-      const known = before?.get(path);
-      const digest = known?.stamp === stamp ? known.digest : await digestOfFile(path);
-      now.set(path, { stamp, digest });
-      entries.push([path, digest, mtimeMs]);
-    }
-    this.#digests.set(id, now);
-    return entries;
+    return { listings, programs };
   }
 }
 
-/** The files of packages are left out, because they differ for as long as a rolling upgrade takes. */
-function unitPathsOf(units: readonly string[]): string[] {
-  const names = new Set(units.flatMap((name) => [name, name.replace(/@.*\./, '@.')]));
-  return [...names].flatMap((name) => [join(UNIT_DIRECTORY, name), join(UNIT_DIRECTORY, `${name}.d`)]);
+function digestOf(listings: Listings): string {
+  const content = JSON.stringify(listings, (key, value) => (key === 'modifiedMs' ? undefined : value));
+  return createHash('sha256').update(content).digest('base64');
 }
 
-async function collect(
-  path: string,
-  walk: { readonly found: Map<string, Stats>; readonly excluded: readonly string[] },
-  depth: number,
-): Promise<void> {
-  // systemd reads only the drop-ins with this suffix.
-  const isIgnored = depth > 0 && isBelow(path, [UNIT_DIRECTORY]) && !path.endsWith('.conf');
-  // Each node writes its own guards.
-  if (isIgnored || basename(path) === GUARD_FILE || isBelow(path, walk.excluded)) return;
-  const stats = await stat(path).catch((error) => (isAbsence(error) ? undefined : Promise.reject(error)));
-  if (stats?.isFile()) walk.found.set(path, stats);
-  if (walk.found.size > MAX_FILES) throw new RangeError(`same-files has more than ${MAX_FILES} files`);
-  if (!stats?.isDirectory()) return;
-  if (depth === MAX_DEPTH)
-    throw new RangeError(`same-files has more than ${MAX_DEPTH} levels of directories`);
-  for (const name of (await readdir(path)).sort()) await collect(join(path, name), walk, depth + 1);
-}
-
-async function digestOfFile(path: string): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const chunk of createReadStream(path)) hash.update(chunk);
-  return hash.digest('base64');
-}
-
-function digestOf(listing: Listing): string {
-  const content = typeof listing === 'string' ? listing : listing.map(([path, digest]) => [path, digest]);
-  return createHash('sha256').update(JSON.stringify(content)).digest('base64');
-}
-
-/** Names the first file that differs. A standby with only newer files is ahead in a deployment, and is not behind. */
-async function difference(
-  own: Listing,
-  theirs: Listing,
-  node: string,
-  storage: AbsentStorage,
+/**
+ * Only the operator's own demand makes a lack certain. A unit's file may differ on purpose, and so may a configuration,
+ * which then merely is no evidence.
+ */
+async function judge(
+  set: FileSet,
+  own: Listings,
+  theirs: Listings,
+  comparison: Comparison,
 ): Promise<CheckResult> {
-  if (typeof own === 'string') return unchecked(own);
-  if (typeof theirs === 'string') return unchecked(`on ${node}, ${theirs}`);
-  const mine = new Map(own.map(([path, ...rest]) => [path, rest]));
-  let ahead: string | undefined;
-  for (const [path, digest, modifiedMs] of theirs) {
-    const [ownDigest, ownMs = 0] = mine.get(path) ?? [];
-    mine.delete(path);
-    if (ownDigest === digest) continue;
-    if (ownDigest !== undefined && ownMs > modifiedMs) ahead ??= `${path} is newer than on ${node}`;
-    else if (ownDigest !== undefined) return unready(`${path} differs from the file on ${node}`);
-    else if (!(await appearsLater(path, storage.directories)))
-      return unready(`it lacks ${path}, which ${node} has`);
+  const { node, skipped, isPrepared } = comparison;
+  const compare = async (
+    part: keyof Listings,
+    as: (difference: Difference) => Promise<CheckResult> | CheckResult,
+  ) => {
+    const [mine, other] = [own[part], theirs[part]];
+    if (typeof mine === 'string') return unchecked(mine);
+    if (typeof other === 'string') return unchecked(`on ${node}, ${other}`);
+    const difference = await differenceOf(mine, other, comparison, part === 'named');
+    return difference && as(difference);
+  };
+  return worstOf([
+    await compare('declared', async ({ reason, isLack }) =>
+      (await isPrepared(set.id))
+        ? unchecked(`${reason}, but a start may change that`)
+        : { state: isLack ? 'unready' : 'ahead', reason },
+    ),
+    await compare('unit', ({ reason }) => ({ state: 'ahead', reason })),
+    unmatched(set.sameFiles, own.declared, skipped),
+    await compare('configuration', ({ reason }) =>
+      unchecked(`no test covers its configuration, and ${reason}`),
+    ),
+    await compare('named', ({ reason, isLack }) =>
+      isLack ? unchecked(`${reason}, and it may need that`) : undefined,
+    ),
+  ]);
+}
+
+/**
+ * Returns the first lack, or else the first other difference.
+ * @param needsAll whether an entry without content must exist too
+ */
+async function differenceOf(
+  own: readonly Entry[],
+  theirs: readonly Entry[],
+  { node, skipped }: Comparison,
+  needsAll: boolean,
+): Promise<Difference | undefined> {
+  const rest = new Map(own.map((each) => [each.path, each]));
+  let first: Difference | undefined;
+  for (const other of theirs) {
+    const { path, digest } = other;
+    const mine = rest.get(path);
+    rest.delete(path);
+    if (mine === undefined && (needsAll || digest !== undefined) && !(await appearsLater(path, skipped)))
+      return { reason: `it lacks ${path}, which ${node} has`, isLack: true };
+    const differences = mine
+      ? [contentDifference(mine, other, node), accessDifference(mine, other, node)]
+      : [];
+    const lack = differences.find((each) => each?.isLack);
+    if (lack) return lack;
+    first ??= differences.find(Boolean);
   }
-  const [extra] = mine.keys();
-  const reason = ahead ?? (extra && `it has ${extra}, which ${node} lacks`);
-  return reason === undefined ? undefined : { state: 'ahead', reason };
+  const extra = rest.values().find(({ digest }) => digest !== undefined);
+  return first ?? (extra && { reason: `it has ${extra.path}, which ${node} lacks`, isLack: false });
+}
+
+/** A standby with a newer file may be ahead in a deployment. */
+function contentDifference(
+  { path, digest, modifiedMs }: Entry,
+  other: Entry,
+  node: string,
+): Difference | undefined {
+  if (digest === other.digest) return undefined;
+  return modifiedMs > other.modifiedMs
+    ? { reason: `${path} is newer than on ${node}`, isLack: false }
+    : { reason: `${path} differs from the file on ${node}`, isLack: true };
+}
+
+function accessDifference(mine: Entry, other: Entry, node: string): Difference | undefined {
+  if (mine.owner === other.owner && mine.mode === other.mode) return undefined;
+  // The cluster creates the directories of drop-ins on all nodes.
+  if (mine.digest === undefined && isBelow(mine.path, ['/etc/systemd/system'])) return undefined;
+  const shown = ({ owner, mode }: Entry) => `owner ${owner} and mode ${mode.toString(8)}`;
+  const isWithheld = (other.mode & ~mine.mode & READ_AND_EXECUTE) !== 0;
+  return {
+    reason: `${mine.path} has ${shown(mine)}, but ${shown(other)} on ${node}`,
+    isLack: isWithheld || (mine.owner !== other.owner && (mine.mode & READ_BY_ALL) === 0),
+  };
+}
+
+/** A newer version may have its programs elsewhere, so a missing one is no certain finding. */
+async function missingProgram(paths: readonly string[], { node, skipped }: Comparison): Promise<CheckResult> {
+  for (const path of paths)
+    if (!(await appearsLater(path, skipped)) && !(await statIfAny(path).catch(() => undefined)))
+      return unchecked(`it lacks the program ${path}, which it runs on ${node}`);
+  return undefined;
 }
 
 /** A mistyped path is equal everywhere. */
-function unmatched(sameFiles: readonly string[], listing: Listing, storage: AbsentStorage): CheckResult {
-  const paths = sameFiles.flatMap((each) => (each.startsWith('/') ? each.replace(/\/+$/, '') : []));
-  const isListed = (path: string) =>
-    typeof listing === 'string' || listing.some(([file]) => isBelow(file, [path]));
-  const path = paths.find((each) => !isListed(each) && !isBelow(each, storage.directories));
-  return path === undefined ? undefined : unchecked(`same-files names ${path}, where there is no file`);
+function unmatched(sameFiles: readonly string[], listing: Listing, skipped: readonly string[]): CheckResult {
+  const isListed = (pattern: string) => {
+    const covered = matcherOf(pattern);
+    return typeof listing === 'string' || listing.some(({ path, digest }) => digest && covered.test(path));
+  };
+  const patterns = sameFiles.flatMap((each) => (each.startsWith('/') ? each.replace(/\/+$/, '') : []));
+  const pattern = patterns.find((each) => !isListed(each) && !isBelow(each, skipped));
+  return pattern === undefined ? undefined : unchecked(`same-files names ${pattern}, where there is no file`);
 }

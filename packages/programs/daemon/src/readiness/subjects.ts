@@ -2,16 +2,19 @@ import {
   booleanOr,
   type Configuration,
   ConfigurationFacts,
-  isStorage,
   type Primitive,
   parseDurationMs,
 } from '@holdfast/model';
+import { StartOrder } from './start-order.ts';
+import type { Supplier } from './supplies.ts';
 
 /** A resource for which a node checks that it could start it. */
 export interface Subject {
   readonly id: string;
   readonly agent: string;
   readonly primitive: Primitive;
+  /** The id of its group, or its own. */
+  readonly top: string;
   /** Its parameters, or undefined if rules make them depend on the node or the time. */
   readonly parameters: Readonly<Record<string, string>> | undefined;
   /** The entries of `same-files`. */
@@ -26,29 +29,27 @@ export interface Subject {
   readonly definition: string;
 }
 
-/** A resource that makes files appear on its node. */
-export interface Storage {
-  readonly id: string;
-  readonly agent: string;
-  /** Its mount point, if its parameters name one. */
-  readonly directory: string | undefined;
+/** What the checks read from a configuration. */
+export interface Subjects {
+  /** The resources that move between nodes. A clone needs no takeover. */
+  readonly subjects: ReadonlyMap<string, Subject>;
+  readonly suppliers: readonly Supplier[];
+  readonly order: StartOrder;
 }
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** Returns the resources that move between nodes, and those that provide storage. A clone needs no takeover. */
-export function subjectsOf(configuration: Configuration): { subjects: Subject[]; storage: Storage[] } {
+export function subjectsOf(configuration: Configuration): Subjects {
   const { primitives, resolved } = new ConfigurationFacts(configuration);
   const cloned = new Set(
     configuration.resources.flatMap(({ kind, id }) => (kind === 'group' || kind === 'primitive' ? [] : id)),
   );
-  const subjects: Subject[] = [];
-  const storage: Storage[] = [];
+  const subjects = new Map<string, Subject>();
+  const suppliers: Supplier[] = [];
   for (const [id, { primitive, parents }] of primitives) {
     const agent = [primitive.class, primitive.provider, primitive.type].filter(Boolean).join(':');
     const [usual = new Map<string, string>(), ...conditional] = resolved.possibleParams(id);
-    if (isStorage(primitive))
-      storage.push({ id, agent, directory: usual.get('directory')?.replace(/\/+$/, '') });
+    suppliers.push({ id, agent, primitive, values: Object.fromEntries(usual) });
     if (primitive.class === 'stonith' || parents.some((each) => cloned.has(each))) continue;
     const operation = resolved.context.references
       .operations(primitive)
@@ -72,7 +73,7 @@ export function subjectsOf(configuration: Configuration): { subjects: Subject[];
         timeoutMs: parseDurationMs(timeout) || DEFAULT_TIMEOUT_MS,
       },
     };
-    subjects.push({ ...read, primitive, definition: JSON.stringify(read) });
+    subjects.set(id, { ...read, primitive, top: parents[0] ?? id, definition: JSON.stringify(read) });
   }
-  return { subjects, storage };
+  return { subjects, suppliers, order: new StartOrder(configuration, primitives) };
 }

@@ -4,18 +4,14 @@ import {
   hasOwnRoot,
   type NeededFile,
   neededFiles,
+  type SystemctlQuery,
   type UnitProperties,
 } from '@holdfast/executor';
 import type { ProcessRunner } from '@holdfast/ports';
-import {
-  type AbsentStorage,
-  type CheckResult,
-  ON_MOVING_STORAGE,
-  unchecked,
-  unready,
-  worstOf,
-} from './check-result.ts';
+import { type CheckResult, SUPPLIED_LATER, unchecked, unready, worstOf } from './check-result.ts';
 import { appearsLater, isAbsence, isBelow, readStart } from './host-files.ts';
+import type { Supplies } from './supplies.ts';
+import { preparationsOf } from './unit-preparations.ts';
 
 /** Where systemd looks for a program without a directory. */
 const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
@@ -34,22 +30,46 @@ const NEEDS = new WeakMap<UnitProperties, readonly NeededFile[]>();
 /** Checks that a unit and its parts have their programs, users and files on this host. */
 export async function checkUnitFiles(
   units: readonly UnitProperties[],
-  storage: AbsentStorage,
+  supplies: Supplies,
   accounts: Accounts,
+  query: () => SystemctlQuery | undefined,
 ): Promise<CheckResult> {
   const results: CheckResult[] = [];
   for (const unit of units) {
     const problem = LOAD_PROBLEMS[unit.LoadState];
     if (problem !== undefined) return unready(`the unit ${unit.name} ${problem}`);
     if (hasOwnRoot(unit)) return unchecked(`${unit.name} has a file system of its own`);
+    const preparations = await preparationsOf(unit, query);
+    if (!preparations) return unchecked(`systemd has not shown what ${unit.name} requires`);
+    for (const { name, LoadState } of preparations.required)
+      if (LOAD_PROBLEMS[LoadState]) return unready(`the required unit ${name} ${LOAD_PROBLEMS[LoadState]}`);
+    const paths = [...supplies.paths, ...createdDirectories(unit)];
+    const isAnything = supplies.isAnything || preparations.hasUnit;
+    const unlessSupplied = (result: CheckResult, maybe = isAnything) =>
+      maybe && result?.state === 'unready'
+        ? unchecked(`an earlier start may cure this: ${result.reason}`)
+        : result;
     if (unit.DynamicUser !== 'yes')
-      results.push(await accounts.check('user', unit.User), await accounts.check('group', unit.Group));
-    const later = { ...storage, directories: [...storage.directories, ...createdDirectories(unit)] };
-    // A part that a condition skips is no failure of its resource.
-    for (const file of await needsOf(unit))
-      if (file.what !== 'file' || unit === units[0]) results.push(await checkFile(file, later));
+      results.push(
+        unlessSupplied(await accounts.check('user', unit.User)),
+        unlessSupplied(await accounts.check('group', unit.Group)),
+      );
+    const [first] = /(?<=^\{ path=).+?(?= ; )/.exec(unit.ExecStartPre || unit.ExecStart) ?? [];
+    for (const file of await needsOf(unit)) {
+      // A part that a condition skips is no failure of its resource.
+      if (file.what === 'file' && unit !== units[0]) continue;
+      // systemd needs the other files before it runs any command.
+      const isAfterCommand = file.what === 'script' || (file.what === 'program' && file.path !== first);
+      const maybe = isAnything || (preparations.hasCommand && isAfterCommand);
+      results.push(unlessSupplied(await checkFile(file, paths), maybe && !isPackaged(file.path)));
+    }
   }
   return worstOf(results);
+}
+
+/** Only a package supplies such a file. */
+function isPackaged(path: string): boolean {
+  return isBelow(path, ['/usr', '/bin', '/sbin', '/lib']) && !isBelow(path, ['/usr/local']);
 }
 
 async function needsOf(unit: UnitProperties): Promise<readonly NeededFile[]> {
@@ -65,10 +85,10 @@ async function needsOf(unit: UnitProperties): Promise<readonly NeededFile[]> {
 
 async function checkFile(
   { path, what }: NeededFile,
-  storage: AbsentStorage,
+  supplied: readonly string[],
   isInterpreter = false,
 ): Promise<CheckResult> {
-  if (isBelow(path, storage.directories)) return unchecked(ON_MOVING_STORAGE);
+  if (isBelow(path, supplied)) return unchecked(SUPPLIED_LATER);
   for (const candidate of path.startsWith('/') ? [path] : SEARCH_PATH.map((each) => `${each}/${path}`)) {
     const found = await stat(candidate).catch((error: Error) => error);
     if (found instanceof Error && isAbsence(found)) continue;
@@ -82,10 +102,9 @@ async function checkFile(
     const interpreter = viaEnv !== undefined && named?.endsWith('/env') ? undefined : named;
     return interpreter === undefined || isInterpreter
       ? undefined
-      : checkFile({ path: interpreter, what }, storage, true);
+      : checkFile({ path: interpreter, what }, supplied, true);
   }
-  if (storage.isAnywhere || (await appearsLater(path, storage.directories)))
-    return unchecked(ON_MOVING_STORAGE);
+  if (await appearsLater(path, supplied)) return unchecked(SUPPLIED_LATER);
   return unready(`the ${what} ${path} does not exist`);
 }
 

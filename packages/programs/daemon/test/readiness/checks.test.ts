@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { readUnits, type UnitProperties } from '@holdfast/executor';
@@ -6,7 +6,10 @@ import { readConfiguration } from '@holdfast/formats';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { HostProcessRunner } from '../../../../adapters/executor/src/programs/host-process-runner.ts';
 import { SpawnerClient } from '../../../../adapters/executor/src/spawner/spawner-client.ts';
-import { type AbsentStorage, unready } from '../../src/readiness/check-result.ts';
+import { unready } from '../../src/readiness/check-result.ts';
+import { untestedFiles } from '../../src/readiness/configuration-files.ts';
+import { Controls } from '../../src/readiness/controls.ts';
+import { HostChecks } from '../../src/readiness/host-checks.ts';
 import {
   type CheckRunners,
   checkByAgent,
@@ -16,15 +19,16 @@ import {
 import { RecurringCheck } from '../../src/readiness/recurring-check.ts';
 import { SameFiles } from '../../src/readiness/same-files.ts';
 import { subjectsOf } from '../../src/readiness/subjects.ts';
+import { NO_SUPPLIES, type Supplies } from '../../src/readiness/supplies.ts';
 import { Accounts, checkUnitFiles } from '../../src/readiness/unit-files-check.ts';
+import { ConnectedServices } from '../peers/connected-services.ts';
 
 // A missing file below /tmp is never a finding, and the checkout may be there too.
 const directory = mkdtempSync(join(homedir(), '.holdfast-test-'));
 const at = (name: string) => join(directory, name);
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const NO_STORAGE: AbsentStorage = { directories: [], isAny: false, isAnywhere: false };
-const MOVING: AbsentStorage = { directories: ['/srv/moving'], isAny: true, isAnywhere: false };
+const MOVING: Supplies = { ...NO_SUPPLIES, paths: ['/srv/moving'], hasStorage: true };
 
 const spawner = new SpawnerClient({
   baseEnvironment: { PATH: process.env.PATH ?? '' },
@@ -34,15 +38,23 @@ const runner = new HostProcessRunner({ spawner });
 beforeAll(() => runner.start());
 afterAll(() => runner.stop());
 
-const subjectOf = (rest: string) => subjectsOf(readConfiguration(`primitive web ${rest}`)).subjects[0]!;
+const subjectOf = (rest: string) =>
+  subjectsOf(readConfiguration(`primitive web ${rest}`)).subjects.get('web')!;
 
 describe('the files of a unit', () => {
   const command = (words: string) =>
     `ExecStart={ path=${words.split(' ')[0]} ; argv[]=${words} ; ignore_errors=no }`;
 
-  async function check(properties: string, storage = NO_STORAGE) {
+  const required = async () => 'Id=keys.service\nActiveState=inactive\nLoadState=not-found';
+
+  async function check(properties: string, storage = NO_SUPPLIES) {
     const units = await readUnits(async () => `ActiveState=inactive\n${properties}`, ['systemd:web']);
-    return checkUnitFiles([units?.get('web.service') as UnitProperties], storage, new Accounts(runner));
+    return checkUnitFiles(
+      [units?.get('web.service') as UnitProperties],
+      storage,
+      new Accounts(runner),
+      () => required,
+    );
   }
 
   test.each([
@@ -52,7 +64,12 @@ describe('the files of a unit', () => {
       'EnvironmentFiles=/etc/absent env (ignore_errors=no)',
       'the environment file /etc/absent env does not exist',
     ],
+    [
+      command('/bin/sh -c set -f; exec /opt/absent/run $OPTIONS'),
+      'the program /opt/absent/run does not exist',
+    ],
     ['User=no-such-user', 'the user no-such-user does not exist'],
+    ['Requires=sysinit.target keys.service', 'the required unit keys.service does not exist'],
     ['LoadState=masked', 'the unit web.service is masked'],
   ])('are missed with %s', async (properties, reason) => {
     expect(await check(properties)).toEqual({ state: 'unready', reason });
@@ -85,13 +102,12 @@ describe('validate-all', () => {
   function validate(
     rcCode: number,
     exitReason: string,
-    storage = NO_STORAGE,
+    storage = NO_SUPPLIES,
     agent = 'ocf:acme:web',
     action = 'validate-all',
   ) {
     const runners: CheckRunners = {
       runner,
-      isClusterAddress: () => false,
       metadataOf: async () => `<action name="${action}"/>`,
       runAgent: async () => ({ runId: 0, rcCode, opStatus: 0, execTimeMs: 0, queueTimeMs: 0, exitReason }),
     };
@@ -104,8 +120,8 @@ describe('validate-all', () => {
       'unready',
       'unchecked',
     ]);
-    expect(await validate(2, 'usage', NO_STORAGE, 'ocf:acme:web', 'start')).toBe('unchecked');
-    expect(await validate(5, 'no device', NO_STORAGE, 'ocf:heartbeat:Filesystem')).toBe('unchecked');
+    expect(await validate(2, 'usage', NO_SUPPLIES, 'ocf:acme:web', 'start')).toBe('unchecked');
+    expect(await validate(5, 'no device', NO_SUPPLIES, 'ocf:heartbeat:Filesystem')).toBe('unchecked');
   });
 
   test('beside absent storage is a finding only if it names another missing file', async () => {
@@ -114,18 +130,24 @@ describe('validate-all', () => {
     expect(await validate(5, 'no data', MOVING)).toBe('unchecked');
   });
 
+  test('beside an absent address is a finding only if the host lacks something', async () => {
+    const address = { ...NO_SUPPLIES, addresses: ['192.0.2.10'] };
+    expect(await validate(6, 'the test has failed', address)).toBe('unchecked');
+    expect(await validate(5, 'no such command: web', address)).toBe('unready');
+  });
+
   test('is replaced by the command of the operation', async () => {
     const subject = subjectOf(
       'systemd:web op validate-all command="echo no licence for $HOLDFAST_RESOURCE; false"',
     );
-    expect(await checkByCommand(subject, NO_STORAGE, { runner })).toEqual(
+    expect(await checkByCommand(subject, [], NO_SUPPLIES, { runner })).toEqual(
       unready('its test fails: no licence for web'),
     );
   });
 
   test('has no result if its command is killed, whatever that has printed', async () => {
     const subject = subjectOf('systemd:web op validate-all command="echo exit code 1; kill -9 $$"');
-    const result = await checkByCommand(subject, NO_STORAGE, { runner });
+    const result = await checkByCommand(subject, [], NO_SUPPLIES, { runner });
     expect(result?.state).toBe('unchecked');
   });
 });
@@ -143,33 +165,117 @@ test.each([
   const shown = `ActiveState=inactive\nEnvironment=PASSWORD=it's-secret
 ExecStart={ path=${at('nginx')} ; argv[]=nginx ; ignore_errors=no }`;
   const units = [...((await readUnits(async () => shown, ['systemd:web']))?.values() ?? [])];
-  const runners = {
-    ...({} as CheckRunners),
-    runner,
-    isClusterAddress: (address: string) => address === '192.0.2.10',
-  };
-  expect((await checkConfiguration(subjectOf('systemd:web'), units, NO_STORAGE, runners))?.reason).toEqual(
-    reason,
-  );
+  const supplies = { ...NO_SUPPLIES, addresses: message.includes('bind') ? ['192.0.2.10'] : [] };
+  const result = await checkConfiguration(subjectOf('systemd:web'), units, supplies, { runner });
+  expect(result?.reason).toEqual(reason);
+});
+
+test('a test runs in the directory and with the variables of its unit', async () => {
+  writeFileSync(at('relative.cfg'), '');
+  const shown = `ActiveState=inactive\nWorkingDirectory=!${directory}\nEnvironment=NAME=relative`;
+  const units = [...((await readUnits(async () => shown, ['systemd:web']))?.values() ?? [])];
+  const subject = subjectOf('systemd:web op validate-all command="cat $NAME.cfg"');
+  expect(await checkByCommand(subject, units, NO_SUPPLIES, { runner })).toBeUndefined();
+});
+
+describe('what starts earlier', () => {
+  const WEB = 'primitive web ocf:acme:web op validate-all command="cat /opt/absent/tls/key"';
+  const LINK = 'primitive first ocf:heartbeat:symlink params target=/srv/tls link=/opt/absent';
+  const UNKNOWN = 'primitive first ocf:acme:render';
+
+  async function stateOf(lines: readonly string[], here: readonly string[] = []) {
+    const subjects = subjectsOf(readConfiguration([WEB, ...lines].join('\n')));
+    const options = { runner, units: { unitsOf: () => [] } } as unknown as Parameters<
+      typeof HostChecks.of
+    >[0];
+    const checks = await HostChecks.of(options, subjects, new Set(here));
+    return (await checks.runProgram(subjects.subjects.get('web')!))?.state;
+  }
+
+  test.each([
+    [[`${LINK}/tls`, 'group site first web']],
+    [[UNKNOWN, 'group site first web']],
+    [[UNKNOWN, 'group one first', 'group two web', 'order o Mandatory: one two']],
+    [[UNKNOWN, 'primitive mid ocf:heartbeat:Dummy', 'order o Mandatory: first mid web']],
+  ])('may supply a missing file (%#)', async (lines) => {
+    expect(await stateOf(lines)).toBe('unchecked');
+  });
+
+  test('excuses nothing else', async () => {
+    expect(await stateOf([`${LINK}/other`, 'group site first web'])).toBe('unready');
+    expect(await stateOf([UNKNOWN, 'group site web first'])).toBe('unready');
+    expect(await stateOf([UNKNOWN, 'group site first web'], ['first'])).toBe('unready');
+  });
+});
+
+describe('a failed check', () => {
+  function connected(passes: () => boolean | undefined) {
+    const network = new ConnectedServices();
+    new Controls(network.of('m1'), async (_, ids) => ({
+      passed: passes() ? ids : [],
+      failed: passes() === false ? ids : [],
+    }));
+    const standby = new Controls(network.of('m2'), () => Promise.reject(new Error('it runs nothing')));
+    const judge = async (nowMs: number, activeNode: string | undefined, reason = 'no key') => {
+      const run = { id: 'web', activeNode, timeoutMs: 1000, result: unready(reason) };
+      return (await standby.judge('program', [run], nowMs)).get('web')?.state;
+    };
+    return { judge, asked: network.asked };
+  }
+
+  test.each([
+    [true, 'm1', 'unready'],
+    [false, 'm1', 'unchecked'],
+    [undefined, 'm1', 'unchecked'],
+    [true, 'absent', 'unchecked'],
+    [true, undefined, 'unchecked'],
+  ])('whose control is %s on %s is %s', async (passes, node, state) => {
+    expect(await connected(() => passes).judge(0, node)).toBe(state);
+  });
+
+  test('has its control repeated once a minute', async () => {
+    let passes = true;
+    const { judge, asked } = connected(() => passes);
+    await judge(0, 'm1');
+    passes = false;
+    expect([await judge(10_000, 'm1'), asked.length, await judge(70_000, 'm1')]).toEqual([
+      'unready',
+      1,
+      'unchecked',
+    ]);
+  });
+
+  test('still counts when the active node is lost, unless it fails in another way', async () => {
+    const { judge } = connected(() => true);
+    await judge(0, 'm1');
+    expect([await judge(70_000, 'lost'), await judge(80_000, undefined, 'no port')]).toEqual([
+      'unready',
+      'unchecked',
+    ]);
+  });
 });
 
 describe('equal files', () => {
   /** Both nodes read the same path, so the active node's state is made between the two readings. */
-  async function compare(meta: string, onActiveNode: () => void) {
-    const set = { ...subjectOf(`systemd:web meta same-files="${meta}"`), units: [] };
-    const results = await new SameFiles().compare([set], { node: 'm1', storage: NO_STORAGE }, (request) => {
+  async function compareFor(rest: string, onActiveNode: () => void, isPrepared = false) {
+    const subject = subjectOf(rest);
+    const set = { ...subject, units: [], ...untestedFiles(subject, []) };
+    const comparison = { node: 'm1', skipped: [], isPrepared: async () => isPrepared };
+    const results = await new SameFiles().compare([set], comparison, (request) => {
       onActiveNode();
       return new SameFiles().answer(request, () => set);
     });
-    return results.get('web');
+    return results?.get('web');
   }
-  const write = (name: string, text: string, seconds: number) => {
+  const compare = (meta: string, onActiveNode: () => void, isPrepared = false) =>
+    compareFor(`systemd:web meta same-files="${meta}"`, onActiveNode, isPrepared);
+  const write = (name: string, text = 'x', seconds = 100) => {
+    mkdirSync(join(at(name), '..'), { recursive: true });
     writeFileSync(at(name), text);
     utimesSync(at(name), seconds, seconds);
   };
 
   test('meta same-files takes effect', async () => {
-    mkdirSync(at('tls'));
     write('tls/key', 'one', 100);
     expect(await compare(at('tls/'), () => write('tls/key', 'one', 150))).toBeUndefined();
     expect(await compare(at('tls'), () => write('tls/key', 'two', 200))).toEqual(
@@ -182,20 +288,74 @@ describe('equal files', () => {
     expect(
       await compare(`${at('tls')} !${at('tls/key')}`, () => write('tls/key', 'own', 300)),
     ).toBeUndefined();
+    expect(await compare(at('tls'), () => write('tls/made'), true)).toMatchObject({ state: 'unchecked' });
   });
 
-  test('are not checked beyond a limit, with a wildcard, or without an answer', async () => {
+  test('leave out caches and copies, unless they are named', async () => {
+    write('app/main.py');
+    for (const name of ['__pycache__/a.pyc', 'a.bak', 'a~', '.a.swp', '#a#', 'a.dpkg-old', 'a.orig'])
+      expect(await compare(at('app'), () => write(`app/${name}`)), name).toBeUndefined();
+    expect(await compare(at('app/b.bak'), () => write('app/b.bak'))).toMatchObject({ state: 'unready' });
+  });
+
+  test('are chosen and left out by patterns', async () => {
+    write('site/a.conf');
+    expect(await compare(at('site/*.conf'), () => write('site/a.log'))).toBeUndefined();
+    expect(await compare(at('site/**/*.conf'), () => write('site/d/b.conf'))).toMatchObject({
+      state: 'unready',
+    });
+    expect(await compare(`${at('site')} !*.log`, () => write('site/d/b.log'))).toBeUndefined();
+    expect(await compare(`${at('site')} !${at('site/*.tmp')}`, () => write('site/a.tmp'))).toBeUndefined();
+    expect(await compare(`${at('site')} !*.log`, () => write('site/a.login'))).toMatchObject({
+      state: 'unready',
+    });
+  });
+
+  test.each([
+    ['keys/pin', 0o600, 0o644, 'unready'],
+    ['keys/pin', 0o644, 0o600, 'ahead'],
+    ['keys', 0o700, 0o755, 'unready'],
+  ])('%s with mode %i here and %i there is %s', async (name, here, there, state) => {
+    write('keys/pin');
+    chmodSync(at(name), here);
+    expect(await compare(at('keys'), () => chmodSync(at(name), there))).toMatchObject({ state });
+  });
+
+  test('are the evidence for a configuration that has no test', async () => {
+    const redis = `ocf:heartbeat:redis params config=${at('redis.conf')}`;
+    write('redis.conf', `aclfile ${at('users.acl')}\n# include ${at('unused.conf')}`);
+    expect(await compareFor(redis, () => write('unused.conf'))).toBeUndefined();
+    for (const name of ['users.acl', 'redis.conf'])
+      expect(await compareFor(redis, () => write(name))).toEqual({
+        state: 'unchecked',
+        reason: expect.stringContaining(name),
+      });
+  });
+
+  test('include the programs that run on the active node', async () => {
+    const set = {
+      id: 'web',
+      sameFiles: [],
+      units: [],
+      configuration: [],
+      needed: [],
+      processes: [process.pid],
+    };
+    const comparison = { node: 'm1', skipped: [], isPrepared: async () => false };
+    const response = await new SameFiles().answer({ skipped: [], digests: [['web', '']] }, () => set);
+    expect(response.programs).toEqual([['web', [process.execPath]]]);
+    const results = await new SameFiles().compare([set], comparison, async () => ({
+      ...response,
+      programs: [['web', ['/opt/absent/server']]],
+    }));
+    expect(results?.get('web')?.reason).toBe('it lacks the program /opt/absent/server, which it runs on m1');
+  });
+
+  test('are not checked beyond a limit, or if a pattern matches nothing', async () => {
     mkdirSync(at('loop'));
     symlinkSync('.', at('loop/again'));
-    for (const meta of [at('loop'), '/etc/*.conf', at('mistyped')])
+    for (const meta of [at('loop'), at('*.none'), 'relative', at('mistyped')])
       expect(await compare(meta, () => undefined), meta).toMatchObject({ state: 'unchecked' });
-    const set = { id: 'web', sameFiles: [at('absent')], units: [] };
-    const results = await new SameFiles().compare(
-      [set],
-      { node: 'm1', storage: NO_STORAGE },
-      async () => undefined,
-    );
-    expect(results.get('web')).toMatchObject({ state: 'unchecked' });
   });
 });
 

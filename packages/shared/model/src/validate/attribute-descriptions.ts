@@ -78,9 +78,9 @@ neither a failover nor \`holdfast resource move\`. Pacemaker has no such attribu
   'same-files': {
     values: 'paths',
     byDefault: 'none',
-    meaning: `The files and directories whose content must be the same on every node that could take over, separated by spaces. A
-path after \`!\` is left out. The files of a systemd unit below \`/etc/systemd/system\` are always compared. Pacemaker has no such
-attribute.`,
+    meaning: `The files and directories whose content, owner and mode must be the same on every node that could take over,
+separated by spaces. A path may be a [pattern](readiness.md#equal-files), and one after \`!\` is left out. The files of a
+systemd unit below \`/etc/systemd/system\` are always compared. Pacemaker has no such attribute.`,
     example: `${WEB} meta same-files="/etc/nginx /etc/ssl/shop"`,
   },
   'node-local': {

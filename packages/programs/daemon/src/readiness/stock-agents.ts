@@ -1,0 +1,92 @@
+import { dirname } from 'node:path';
+
+/*
+ * The `validate-all` action of most agents of the resource-agents project looks only for the server's program and its
+ * main file. That is no evidence that a start would work.
+ */
+
+type Parameters = Readonly<Record<string, string>>;
+
+interface StockServer {
+  /** Returns the command that loads the configuration as the agent's start would. It replaces `validate-all`. */
+  readonly test?: (parameters: Parameters) => readonly string[];
+  /** Returns the configuration files that no test covers, as patterns. */
+  readonly configuration?: (parameters: Parameters) => readonly string[];
+  /** Returns the programs and paths that `validate-all` overlooks. Only those count that the active node has. */
+  readonly needed?: (parameters: Parameters) => readonly string[];
+}
+
+const PREFIX = 'ocf:heartbeat:';
+
+/** Like the agents, these scripts fall back on the usual places, and split the options into words. */
+const NGINX = `for program in "$1" /usr/sbin/nginx /usr/local/sbin/nginx; do
+  [ -f "$program" ] && [ -x "$program" ] && exec "$program" $2 -t -q \${3:+-c "$3"}
+done
+echo "the program \${1:-/usr/sbin/nginx} does not exist"; exit 1`;
+const APACHE = `for file in $4; do [ ! -r "$file" ] || . "$file"; done
+[ -z "$APACHE_RUN_DIR" ] || mkdir -p "$APACHE_RUN_DIR"
+for program in "$1" /usr/sbin/httpd2 /usr/sbin/apache2 /usr/sbin/httpd; do
+  [ -f "$program" ] && [ -x "$program" ] && exec "$program" -DSTATUS $2 -t \${3:+-f "$3"}
+done
+echo "the program \${1:-/usr/sbin/apache2} does not exist"; exit 1`;
+
+const script = (text: string, ...args: readonly string[]) => ['/bin/sh', '-c', text, 'sh', ...args];
+
+export const MYSQL_FILES = ['/etc/mysql/my.cnf', '/etc/mysql/*.d/*.cnf', '/etc/my.cnf', '/etc/my.cnf.d'];
+export const BIND_FILES = ['/etc/bind/named.conf*', '/etc/named.conf'];
+
+const mysql: StockServer = {
+  configuration: ({ config }) => (config ? [config, ...MYSQL_FILES] : MYSQL_FILES),
+  needed: ({ log = '/var/log/mysql/error.log' }) => [log, '/usr/sbin/mariadbd', '/usr/sbin/mysqld'],
+};
+
+const SERVERS: Readonly<Record<string, StockServer>> = {
+  nginx: {
+    test: ({ httpd = '', options = '', configfile = '' }) => script(NGINX, httpd, options, configfile),
+  },
+  apache: {
+    test: ({ httpd = '', options = '', configfile = '', envfiles = '/etc/apache2/envvars' }) =>
+      script(APACHE, httpd, options, configfile, envfiles),
+  },
+  mysql,
+  mariadb: mysql,
+  redis: {
+    configuration: ({ config }) => (config ? [config] : ['/etc/redis.conf', '/etc/redis/redis.conf']),
+  },
+  pgsql: {
+    needed: ({ pgctl = '/usr/bin/pg_ctl' }) => [`${dirname(pgctl)}/postgres`],
+    configuration: ({ config, pgdata = '/var/lib/pgsql/data' }) => {
+      const directory = config ? dirname(config) : pgdata;
+      return [`${directory}/*.conf`, `${directory}/conf.d`];
+    },
+  },
+  postfix: {
+    configuration: ({ config_dir = '/etc/postfix' }) => [`${config_dir}/*.cf`],
+    needed: () => ['/usr/lib/postfix/sbin/master', '/usr/libexec/postfix/master'],
+  },
+  named: {
+    configuration: ({ named_config, named_rootdir = '' }) =>
+      [...(named_config ? [named_config] : []), ...BIND_FILES].map((each) => `${named_rootdir}${each}`),
+  },
+  rsyncd: { configuration: ({ conffile = '/etc/rsyncd.conf' }) => [conffile] },
+};
+
+/** The agents that have no configuration besides their parameters. */
+const SELF_CONTAINED =
+  /^(?:IPaddr2?|IPv6addr|iface-.*|symlink|anything|Dummy|dummypy|Stateful|Delay|MailTo|ethmonitor)$/;
+
+export function stockServerOf(agent: string): StockServer | undefined {
+  const type = agent.slice(PREFIX.length);
+  return agent.startsWith(PREFIX) && Object.hasOwn(SERVERS, type) ? SERVERS[type] : undefined;
+}
+
+export function isStockServer(agent: string): boolean {
+  return stockServerOf(agent) !== undefined;
+}
+
+/** Whether an agent may need more of its host than any check looks at. */
+export function isShallow(agent: string): boolean {
+  return (
+    agent.startsWith(PREFIX) && !isStockServer(agent) && !SELF_CONTAINED.test(agent.slice(PREFIX.length))
+  );
+}
