@@ -125,6 +125,8 @@ export class ResourceInstance {
   isKept = false;
   /** Whether an earlier run has found that it gets no room wherever its colocation primaries go. */
   drawsInVain = false;
+  /** The nodes that are not ready for it or for what must run beside it. Among equal scores, a higher rank loses. */
+  unreadiness: Map<NodeInstance, number> | undefined = undefined;
   /** For a failed instance, names a dependent that cannot be acted on. */
   neededBy: string | undefined = undefined;
   /** What an absent node may run without a record: the instance, or only its promoted role. */
