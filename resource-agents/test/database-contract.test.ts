@@ -19,7 +19,7 @@ afterEach(() => {
 test('an examination that hangs or throws is an obstacle, and fails nothing', async () => {
   vi.useFakeTimers();
   const path = join(directory, 'facts');
-  const hanging = recentFacts({ path, key: 'one' }, () => new Promise(() => undefined));
+  const hanging = recentFacts({ path, key: 'one' }, () => new Promise<never>(() => undefined));
   await vi.advanceTimersByTimeAsync(8000);
   expect((await hanging).obstacles?.[0]?.reason).toContain('takes more than 8 s');
   const failed = await recentFacts({ path, key: 'two' }, () => Promise.reject(new Error('EIO')));

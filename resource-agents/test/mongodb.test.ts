@@ -4,18 +4,20 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
+  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executeAction, SupervisedProcess } from '@holdfast/agent-sdk';
-import { replicaReportFromText, replicaReportToText } from '@holdfast/replication';
+import { REPLACED_PROGRAM, replicaReportFromText, replicaReportToText } from '@holdfast/replication';
 import { MongoClient } from 'mongodb';
 import { afterAll, afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { OWN_PORT } from '../../test/harness/loopback/loopback-addresses.ts';
@@ -114,6 +116,22 @@ describe.skipIf(isMissing({ mongod: MONGODB_DIRECTORY !== undefined }, 'the Mong
     test('a failed start reports the reason from the server log', async () => {
       const { reason } = await act('start', { keyfile: file('key', 'abcdefgh', 0o644) });
       expect(reason).toContain('are too open');
+    });
+
+    test('a replaced program is a pending restart', async () => {
+      const bindir = join(directory, 'programs/bin');
+      const install = () => {
+        copyFileSync(join(MONGODB_DIRECTORY ?? '', 'mongod'), join(bindir, 'mongod.dpkg-new'));
+        renameSync(join(bindir, 'mongod.dpkg-new'), join(bindir, 'mongod'));
+      };
+      mkdirSync(bindir, { recursive: true });
+      symlinkSync(join(MONGODB_DIRECTORY ?? '', '../lib'), join(bindir, '../lib'));
+      install();
+      expect(await act('start', { bindir })).toEqual({ code: 0 });
+      expect(report()?.pendingRestart).toBeUndefined();
+      install();
+      expect(await act('monitor', { bindir })).toEqual({ code: 0 });
+      expect(report()?.pendingRestart).toEqual([REPLACED_PROGRAM]);
     });
 
     test('a server that rejects the key causes a warning, not a failure, and is not started twice', async () => {

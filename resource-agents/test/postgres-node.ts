@@ -22,6 +22,8 @@ export class PostgresNode {
   readonly pgdata: string;
   /** Additional parameters for this node's agent. */
   parameters: Readonly<Record<string, string>> = {};
+  /** Additional environment variables for this node's agent and its server. */
+  environment: Readonly<Record<string, string>> = {};
   /** Standard output of the last action. */
   output = '';
 
@@ -36,6 +38,7 @@ export class PostgresNode {
   run(action: string, intervalMs = 0, timeoutMs = 30_000): Promise<string> {
     const { directory } = this;
     const env = {
+      ...this.environment,
       PATH: `${directory}/commands:${process.env.PATH}`,
       HOLDFAST_NODE_BINARY: process.execPath,
       FAKE_CLUSTER: `${directory}/cluster`,

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import {
   type AgentContext,
@@ -13,7 +14,8 @@ import {
 import { recordFirstStart, requireFirstStart } from '../../shared/database/first-start.ts';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { directoryState, isBeingCreated, makeDatabase } from '../../shared/database/new-database.ts';
-import { isRefusal, pingServer } from '../../shared/database/postgres-refusal.ts';
+import { errorText, WITH_SQLSTATE } from '../../shared/database/postgres-errors.ts';
+import { pingServer, refusalOf } from '../../shared/database/postgres-refusal.ts';
 import {
   configurationFile,
   makeSocketDirectory,
@@ -235,13 +237,14 @@ async function pidFileNeverAppears(context: Context): Promise<boolean> {
 
 async function query(context: Context): Promise<void> {
   const { database: name } = context.parameters;
-  const args = [...endpointOf(context), '-d', name, '-XwAtqc', 'select 1'];
+  const args = [...endpointOf(context), ...WITH_SQLSTATE, '-d', name, '-XwAtqc', 'select 1'];
   const result = await runAsServerUser(context, 'psql', args, context.remainingMs);
   if (result.code === 0 && result.stdout.trim() === '1') return;
-  const problem = `the monitor query failed: ${lastLine(result)}`;
-  throw (await isRefusal(context, result, endpointOf(context)))
-    ? warning(context, problem)
-    : new AgentError(problem);
+  const problem = `the monitor query failed: ${errorText(result)}`;
+  const { uid } = await identityOf(context);
+  const user = uid === undefined ? userInfo().username : context.parameters.user;
+  const login = { socket: socketDirectory(context), port: port(context), user, database: name };
+  throw (await refusalOf(context, result, login)) ? warning(context, problem) : new AgentError(problem);
 }
 
 /** Quotes a string for the shell, through which pg_ctl passes the server options. */

@@ -3,6 +3,7 @@ import { HOST_DECLINED_CODE } from '@holdfast/protocol';
 import type { CopyReport } from '@holdfast/replication';
 import type { Db } from 'mongodb';
 import { diskFullReason } from '../../shared/database/disk-space.ts';
+import { pendingProgram } from '../../shared/database/replaced-program.ts';
 import { isSilence, NoResponseError, withCluster, withServer } from './connection.ts';
 import { markSynchronized, missingFilesReason } from './data-directory.ts';
 import { initiateIfSafe } from './initiate.ts';
@@ -68,6 +69,8 @@ export async function monitor(context: Context): Promise<AgentState> {
     if (await withCluster(context, () => isCutOffWithoutTls(context, secured)))
       throw new AgentError('mongod was started without TLS, so the other members cannot connect to it');
   }
+  const pendingRestart = [...(report.pendingRestart ?? []), ...pendingProgram(serverPid(context))];
+  if (pendingRestart.length > 0) report = { ...report, pendingRestart };
   const missing = missingFilesReason(context);
   // A member goes on in its preallocated journal, and fails only when an election makes it write elsewhere.
   const full = diskFullReason(context.parameters.dbpath);

@@ -9,6 +9,9 @@ import {
 import type { ReplicationState, Upstream } from '../../shared/mysql-family/server-state.ts';
 import { countMissing, positionOf } from './gtid-set.ts';
 
+const ER_SERVER_SOURCE_FATAL_ERROR_READING_BINLOG = 13_114;
+const ER_REPLICA_INCIDENT = 13_119;
+
 /** The state of a MySQL server. Its `gtid` is `gtid_executed`. */
 export interface MysqlState extends ReplicationState {
   readonly uuid: string;
@@ -81,7 +84,7 @@ export async function readState(sql: SqlClient, before = ''): Promise<MysqlState
 }
 
 /** MySQL reports the errors that a rebuild repairs under numbers of its own. */
-function commonErrorNumber({ error, problem }: Upstream): number {
-  if (problem.includes(`fatal error ${FATAL_READ_ERROR}`)) return FATAL_READ_ERROR;
-  return /incident .* occurred on the (source|master)/i.test(problem) ? INCIDENT_ERROR : error;
+function commonErrorNumber({ error }: Upstream): number {
+  if (error === ER_SERVER_SOURCE_FATAL_ERROR_READING_BINLOG) return FATAL_READ_ERROR;
+  return error === ER_REPLICA_INCIDENT ? INCIDENT_ERROR : error;
 }

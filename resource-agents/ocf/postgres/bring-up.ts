@@ -60,11 +60,11 @@ import {
   wasShutDownCleanly,
 } from './rewind.ts';
 import { announcePeer, notePeers } from './secure-replication.ts';
-import { damageInLog, endOfServerLog } from './server-log.ts';
+import { damageInLog, endOfServerLog, UNTRANSLATED } from './server-log.ts';
 import { becomeStandby, isStandby, readServerStatus } from './server-status.ts';
 import { maintainTls } from './server-tls.ts';
 import { applyShared, writePassword } from './shared-configuration.ts';
-import { answersQueries, logOf, startServer } from './start-server.ts';
+import { answersQueries, configuredValue, logOf, startServer } from './start-server.ts';
 import { clearWaiting, offerStoppedPrimary } from './stopped-primary.ts';
 import { finishArchiving } from './wal-archive.ts';
 
@@ -407,7 +407,11 @@ async function rebuild(
 }
 
 /** Starts the standby. @throws AgentError if it exits for any cause but known damage */
-async function startStandby(context: Context, view: ClusterView): Promise<Step> {
+async function startStandby(
+  context: Context,
+  view: ClusterView,
+  overrides: readonly string[] = [],
+): Promise<Step> {
   const { pgdata } = context.parameters;
   const log = logOf(context);
   const logged = endOfServerLog(log);
@@ -416,7 +420,7 @@ async function startStandby(context: Context, view: ClusterView): Promise<Step> 
   let followed = followWhileDown(context, view, '');
   const startMs = performance.now();
   resetRecoveryProgress(context);
-  if (postmasterPid(pgdata) === undefined) await startServer(context);
+  if (postmasterPid(pgdata) === undefined) await startServer(context, overrides);
   for (let missing = 0; missing < 10; await pause(PAUSE_MS)) {
     if (await answersQueries(context)) return { kind: 'running' };
     // Wait as long as the server lives: recovery may take long, and may need WAL that the primary has written since.
@@ -430,6 +434,8 @@ async function startStandby(context: Context, view: ClusterView): Promise<Step> 
     const report = { atMs: Date.now(), ...recoveryOf(context), ...(isLong ? { trouble } : {}) };
     await publishReport(now, { role: 'stopped', ...report }).catch(() => undefined);
   }
+  if (overrides.length === 0 && !/^(C|POSIX|en)?([._]|$)/.test(await configuredValue(context, 'lc_messages')))
+    return startStandby(context, view, [UNTRANSLATED]);
   return { kind: 'damaged', damage: damageInLog(log, logged) };
 }
 

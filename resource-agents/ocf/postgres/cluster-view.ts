@@ -3,7 +3,9 @@ import { resourceIdOf } from '@holdfast/model';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { neverPromotedOf } from '../../shared/database/never-promoted.ts';
 import { type Peers, readPeers } from '../../shared/database/peers.ts';
+import { pendingProgram } from '../../shared/database/replaced-program.ts';
 import { homeOf, identityOf, versionOf } from '../../shared/database/server-programs.ts';
+import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readDuty } from './archive-duty.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
@@ -46,6 +48,7 @@ const SIGNIFICANT_FIELDS = [
   'backupDueAtMs',
   'localData',
   'notes',
+  'lacks',
 ] as const;
 
 /** TCP keepalives in seconds. A dead node does not close its connections, so a base backup would hang. */
@@ -147,6 +150,11 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
   const warning = [missing ?? pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)]
     .flat()
     .join('; ');
+  const pending = pendingRestartOf(facts.restartSettings ?? [], context.parameters.options);
+  const pendingRestart = [
+    ...(pending.pendingRestart ?? []),
+    ...pendingProgram(postmasterPid(context.parameters.pgdata)),
+  ];
   const failoverSlots = facts.slots.all.filter(({ failover }) => failover).map(({ name }) => name);
   return {
     role: facts.recovery ? 'replica' : 'primary',
@@ -162,7 +170,8 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
     ...(isRestorePending(context) || (facts.recovery && voiding.length > 0) ? { incomplete: true } : {}),
     ...slotsOf(context),
     ...(failoverSlots.length > 0 && !facts.recovery ? { failoverSlots: failoverSlots.sort() } : {}),
-    ...pendingRestartOf(facts.restartSettings ?? [], context.parameters.options),
+    ...pending,
+    ...(pendingRestart.length > 0 && { pendingRestart }),
     ...(warning === '' ? {} : { trouble: warning }),
   };
 }

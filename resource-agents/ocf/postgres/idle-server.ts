@@ -2,8 +2,10 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { AgentState } from '@holdfast/agent-sdk';
 import { readProcessStat } from '@holdfast/linux';
+import { unfitReasons } from '@holdfast/replication';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import type { RehearsalFacts } from '../../shared/database/rehearsal.ts';
+import { replacedProgram } from '../../shared/database/replaced-program.ts';
 import { configurationFile } from '../../shared/database/server-paths.ts';
 import { titleOf } from '../../shared/database/stuck-archiver.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
@@ -92,7 +94,11 @@ export class IdleServer {
 
 function isCalm({ own, reports }: ClusterView, facts: ServerStatus): boolean {
   const isHealthy = [own, ...reports].every(
-    (each) => each && each.trouble === undefined && (each.role === 'primary' || each.upstream !== undefined),
+    (each) =>
+      each &&
+      each.trouble === undefined &&
+      unfitReasons(each).length === 0 &&
+      (each.role === 'primary' || each.upstream !== undefined),
   );
   // Without a stream, no title shows that WAL is written.
   const streams = facts.recovery
@@ -118,7 +124,15 @@ function appearanceOf(context: Context): string | undefined {
     const edits = [main, join(dirname(main), 'pg_hba.conf'), join(pgdata, 'postgresql.auto.conf')].map(
       (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs,
     );
-    return JSON.stringify([pid, titles, storage, edits, context.parameters, context.intervalMs]);
+    return JSON.stringify([
+      pid,
+      replacedProgram(pid),
+      titles,
+      storage,
+      edits,
+      context.parameters,
+      context.intervalMs,
+    ]);
   } catch {
     return undefined;
   }

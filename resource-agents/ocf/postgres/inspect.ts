@@ -13,6 +13,7 @@ import { unfinishedRecoveryReason } from './recovery-target.ts';
 import { inspectedFacts } from './rehearsal-facts.ts';
 import { configErrorIn } from './server-log.ts';
 import { positionOf, readServerStatus, type ServerStatus } from './server-status.ts';
+import { optionWords } from './trial-start.ts';
 import { voidingSettings } from './voiding-settings.ts';
 import { formatLsn, formatPosition, parseLsn, timelineHistory } from './wal-position.ts';
 
@@ -67,11 +68,9 @@ async function configuredHazards(context: Context): Promise<string[]> {
   const config = configurationFile(context);
   // Such a node will get its configuration from the primary.
   if (config === undefined && directoryState(pgdata) === 'empty') return [];
-  // pg_ctl passes the options through a shell, so they may be quoted.
-  const words = options.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
   const settings = [
     ...(config === undefined ? [] : ['-c', `config_file=${config}`]),
-    ...words.map((each) => each.replace(/(['"])(.*?)\1/g, '$2')),
+    ...optionWords(options),
   ];
   const read = async (name: string) => {
     const result = await runAsServerUser(context, 'postgres', ['-C', name, '-D', pgdata, ...settings]);

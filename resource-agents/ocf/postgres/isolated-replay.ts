@@ -5,7 +5,7 @@ import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { COPY_MS } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { recoveryOf, resetRecoveryProgress } from './recovery-progress.ts';
-import { damageInLog, endOfServerLog } from './server-log.ts';
+import { damageInLog, endOfServerLog, UNTRANSLATED } from './server-log.ts';
 import { query, readReplayEnd, readServerStatus } from './server-status.ts';
 import { answersQueries, logOf, startServer } from './start-server.ts';
 
@@ -19,6 +19,7 @@ const SETTINGS = [
   'primary_conninfo=',
   'recovery_min_apply_delay=0',
   'wal_keep_size=1000000',
+  UNTRANSLATED,
 ];
 
 /**

@@ -15,16 +15,12 @@ import { obstaclesTo } from '../../shared/database/rehearsal.ts';
 import { identityOf, programDirectory } from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { saveParameters } from '../../shared/processes/background-context.ts';
-import {
-  failWhileRunning,
-  postmasterPid,
-  serverProcesses,
-  signalAll,
-} from '../../shared/processes/server-processes.ts';
+import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, publishReport, readClusterView, standbyName } from './cluster-view.ts';
 import { readControl, shutdownId } from './data-files.ts';
+import { examineFitnessIfDue } from './fitness.ts';
 import { IdleServer } from './idle-server.ts';
 import { hazardsOf, inspect } from './inspect.ts';
 import { mayHaveLocalData } from './local-data.ts';
@@ -35,6 +31,7 @@ import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
 import { recoverySettings } from './recovery-target.ts';
 import { rehearseIfDue } from './rehearsal-facts.ts';
 import { honorReinitRequest } from './reinit.ts';
+import { reloadServer } from './reload-server.ts';
 import { ensureReplicationRole } from './roles.ts';
 import { announcePeer, notePeers } from './secure-replication.ts';
 import { becomeStandby, isStandby, readServerStatus, refusalIn, type ServerStatus } from './server-status.ts';
@@ -146,11 +143,7 @@ export const postgres = defineAgent({
   // The monitors restart with the new parameters, and apply them.
   reload: async (context) => saveParameters(context),
 
-  async reloadService({ parameters }) {
-    const pid = postmasterPid(parameters.pgdata);
-    if (pid === undefined) throw new AgentError('the server is not running');
-    signalAll([pid], 'SIGHUP');
-  },
+  reloadService: reloadServer,
 
   async stop(context) {
     const keepsScore = restartsAsPrimary(context);
@@ -247,11 +240,12 @@ async function reconcile(context: Context, found: ServerStatus, idle: IdleServer
     ? reconcileStandby(context, view, facts)
     : reconcilePrimary(context, view, facts));
   if (need) return startBringUp(context, need);
-  const [rehearsed] = await Promise.all([
+  const [rehearsed, isExamined] = await Promise.all([
     rehearseIfDue(context, view, facts),
+    examineFitnessIfDue(context, view, facts),
     facts.recovery && refreshNeverPromoted(context),
   ]);
-  idle.remember(view, facts, rehearsed);
+  if (isExamined) idle.remember(view, facts, rehearsed);
 }
 
 /** Withdraws the claims of the last report that need a connection to the server. */

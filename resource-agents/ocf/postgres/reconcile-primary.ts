@@ -13,6 +13,7 @@ import {
   reportOf,
   standbyName,
 } from './cluster-view.ts';
+import { yieldsForRestart } from './curing-restart.ts';
 import { pgdataFullReason } from './data-files.ts';
 import { freeConnections } from './free-connections.ts';
 import { hangingCommits } from './hanging-commits.ts';
@@ -81,7 +82,11 @@ export async function reconcilePrimary(
   await publishReport(view, { ...report, ...rehearsed, ...(isOurs ? {} : { trouble: intrusion }) });
   if (!isOurs) await board.setPromotionScore(undefined);
   // Lower the score before clients fail: the server shuts down when it cannot write WAL.
-  else if (hanging?.needsSwitchover || pgdataFullReason(context) !== undefined)
+  else if (
+    hanging?.needsSwitchover ||
+    pgdataFullReason(context) !== undefined ||
+    yieldsForRestart(context, view)
+  )
     await board.setPromotionScore(PRIMARY_SCORE.full);
   else await board.setPromotionScore(PRIMARY_SCORE.sound, SCORE_DELAY_MS);
   if (!isOurs) return;

@@ -1,12 +1,27 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { confirmedLacks } from '../../shared/database/lacks.ts';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { withFileLock } from '../../shared/processes/file-lock.ts';
 import { signalAll } from '../../shared/processes/server-processes.ts';
 import { noteArchiveEnd } from './archive-duty.ts';
 import { changeSettings, hasUpstreamInFile } from './auto-conf.ts';
-import { type ClusterView, connectionTo, publishReport, reportOf, streamSettings } from './cluster-view.ts';
+import {
+  type ClusterView,
+  connectionTo,
+  noteInHistory,
+  publishReport,
+  reportOf,
+  streamSettings,
+} from './cluster-view.ts';
+import {
+  hasNewProgram,
+  isTurnToRestart,
+  noteStreaming,
+  takeRestartForStream,
+  wouldStartAgain,
+} from './curing-restart.ts';
 import { hasSpaceToTakeOver, pgdataFullReason, readControl, shutdownId } from './data-files.ts';
 import { chooseAmong, hasPendingReports, refusalText } from './election.ts';
 import { higherValuesNeeded } from './hot-standby-limits.ts';
@@ -26,13 +41,15 @@ import { isOnOtherTimeline } from './wal-position.ts';
 
 /**
  * Promotion scores. A cleanly stopped primary ranks first. A `whole` standby has or can fetch every commit, and one
- * that is `behind` may lack some. A `tight` one has a nearly full disk or admits no client, so it comes last.
+ * that is `behind` may lack some. A `tight` one has a nearly full disk or cannot serve the clients, so it comes last.
  */
 export const SCORE = { stoppedPrimary: 101, whole: 100, behind: 20, tight: 5 } as const;
 /** Dampening for score updates that only confirm the current state, so that they abort no transition. */
 export const SCORE_DELAY_MS = 5000;
 /** A standby that receives no WAL from a running primary for this long is considered stuck. */
 const STALL_TIMEOUT_MS = 60_000;
+/** A standby that needs no restart connects to a new primary within this time. */
+const CONNECT_MS = 6000;
 /** Time that one monitor waits for the replay of a standby without a primary. */
 const REPLAY_WAIT_MS = 2000;
 
@@ -103,9 +120,20 @@ export async function reconcileStandby(
     context.log('warn', `cannot note the end of the WAL archive: ${(error as Error).message}`);
   }
   if (promoted === undefined) await maintainSlots(context, view, facts);
-  return isStuck && refusal === undefined && (await hasRemovedWal(context, connection, facts))
-    ? 'renew'
-    : undefined;
+  const isAdmitted = isStuck && refusal === undefined;
+  if (isAdmitted && (await hasRemovedWal(context, connection, facts))) return 'renew';
+  if (follows) noteStreaming(context);
+  if (context.operation !== 'monitor' || facts.paused) return undefined;
+  const isOutdated = follows
+    ? isTurnToRestart(context, view)
+    : !mayBeSilent && hasNewProgram(context) && stalledMs(context) > CONNECT_MS;
+  if (!(isOutdated || isAdmitted) || !(await wouldStartAgain(context))) return undefined;
+  if (!isOutdated && !takeRestartForStream(context)) return undefined;
+  const purpose = isOutdated ? 'to run the installed program' : 'because it does not receive WAL';
+  await view.board.report({ ...reportOf(context, facts), trouble: `the standby is restarting ${purpose}` });
+  await view.board.setPromotionScore(undefined);
+  await noteInHistory(context, `restarted the replica ${purpose}`);
+  return 'restart';
 }
 
 /** Returns true if replay has paused because this server needs a restart with the primary's higher settings. */
@@ -235,14 +263,15 @@ async function reportStandby(
   await view.board.setPromotionScore(score, score === undefined ? SCORE_DELAY_MS : 0);
 }
 
-/** Ranks a standby that no other host can reach below its equals. */
+/** Ranks a standby that no other host can reach, or that cannot serve the database, below its equals. */
 function scoreForServer(
   context: Context,
   facts: ServerStatus,
   score: number | undefined,
 ): number | undefined {
   const own = scoreForStorage(context, score);
-  return own !== undefined && listensOnlyLocally(context, facts) ? Math.min(own, SCORE.tight) : own;
+  const isUnfit = listensOnlyLocally(context, facts) || confirmedLacks(context).length > 0;
+  return own !== undefined && isUnfit ? Math.min(own, SCORE.tight) : own;
 }
 
 /** Lowers or clears a promotion score according to the volumes and their free space. */

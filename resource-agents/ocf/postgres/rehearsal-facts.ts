@@ -16,6 +16,7 @@ import { lastLine, programDirectory } from '../../shared/database/server-program
 import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import { type ClusterView, connectionTo } from './cluster-view.ts';
 import { isMountPoint, pgdataFullReason } from './data-files.ts';
+import { fitnessOf } from './fitness.ts';
 import { lastBackup } from './last-backup.ts';
 import { recentLocalData } from './local-data.ts';
 import { outsideStandbys } from './outside-standbys.ts';
@@ -54,7 +55,11 @@ export async function monitoredFacts(
   status: ServerStatus,
 ): Promise<RehearsalFacts> {
   const recent = await costlyFacts(context, view, status, true);
-  return withObstacles(recent, serverObstacles(context, status, view.reports));
+  const { obstacles, ...fitness } = fitnessOf(context, view, status);
+  return withObstacles({ ...recent, ...fitness }, [
+    ...serverObstacles(context, status, view.reports),
+    ...obstacles,
+  ]);
 }
 
 /** Repeats the costly checks that are due. A monitor does this last, so that they delay no report and no failover. */

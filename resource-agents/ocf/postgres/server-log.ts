@@ -2,6 +2,8 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import type { Damage } from '../../shared/database/known-damage.ts';
 
+/** The errors of a start have no SQLSTATE of their own, so a server whose log is to be judged gets this setting. */
+export const UNTRANSLATED = 'lc_messages=C';
 /** Only this much of the end of the log is read, since the cause of a failure is there. */
 const MAX_BYTES = 64 * 1024;
 /** The only startup errors that are certain to lie in the data. A rebuild would cure no other. */

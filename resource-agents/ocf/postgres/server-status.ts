@@ -1,8 +1,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type CommandResult, type replication } from '@holdfast/agent-sdk';
-import { isRefusal, UNLOGGED_OPTIONS } from '../../shared/database/postgres-refusal.ts';
-import { lastLine, runAsServerUser } from '../../shared/database/server-programs.ts';
+import {
+  errorText,
+  isLoginRefused,
+  type Login,
+  sqlStateOf,
+  WITH_SQLSTATE,
+} from '../../shared/database/postgres-errors.ts';
+import { refusalOf, UNLOGGED_OPTIONS } from '../../shared/database/postgres-refusal.ts';
+import { runAsServerUser, versionOf } from '../../shared/database/server-programs.ts';
 import { toleranceMs } from '../../shared/database/slow-servers.ts';
 import { HOT_STANDBY_LIMITS } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
@@ -16,18 +23,22 @@ export const APPLICATION_NAME = 'holdfast-agent';
 /** Overrides the server-wide settings that would make the agent's queries fail. No standby is serializable. */
 export const SESSION_OPTIONS =
   '-c statement_timeout=0 -c lock_timeout=0 -c default_transaction_isolation=read\\ committed';
-/** Matches the errors of a server that has no free connection. */
-const NO_CONNECTION = /too many clients|connection slots/;
+const TOO_MANY_CONNECTIONS = '53300';
 /** A lock on a catalog, as during VACUUM FULL, must end the status query with an error and not with silence. */
 const STATUS_LOCK_TIMEOUT_MS = 4000;
+
+/** A login waits for as long as its database is locked, as during a move to another tablespace. */
+const LOGIN_MS = 2000;
 
 /** A failed run of psql. */
 class QueryError extends AgentError {
   readonly result: CommandResult;
+  readonly login: Login;
 
-  constructor(result: CommandResult) {
-    super(`query on the local server failed: ${lastLine(result)}`);
+  constructor(result: CommandResult, login: Login) {
+    super(`query on the local server failed: ${errorText(result)}`);
     this.result = result;
+    this.login = login;
   }
 }
 
@@ -184,17 +195,32 @@ export function queryDatabase(
   statement: string,
   timeoutMs: number,
 ): Promise<string> {
+  // A login trigger would take the agent for a client.
+  const triggers = Number(versionOf(context.parameters.pgdata)) >= 17 ? ' -c event_triggers=off' : '';
   // The server ends the statement by itself, since it would not notice that the client has been killed.
-  const options = `${UNLOGGED_OPTIONS} -c statement_timeout=${timeoutMs} -c search_path=pg_catalog -c role=none`;
-  return query(context, statement, undefined, options, database);
+  const options = `${UNLOGGED_OPTIONS} -c statement_timeout=${timeoutMs} -c search_path=pg_catalog -c role=none -c log_min_messages=panic${triggers}`;
+  return query(context, statement, timeoutMs + LOGIN_MS, options, database);
 }
 
 /** Returns what the server has answered if a query has failed although the server works, otherwise undefined. */
 export async function refusalIn(context: Context, error: unknown): Promise<string | undefined> {
   if (!(error instanceof QueryError)) return undefined;
-  if (NO_CONNECTION.test(error.result.stderr)) return 'without a free connection: end a session';
-  if (!(await isRefusal(context, error.result, endpointArguments(context)))) return undefined;
-  return `while the server refuses it: ${lastLine(error.result).replace(/^.*(failed|ERROR): +/, '')}`;
+  const refusal = await refusalOf(context, error.result, error.login);
+  if (refusal?.sqlState === TOO_MANY_CONNECTIONS) return 'without a free connection: end a session';
+  return (
+    refusal && `while the server refuses it: ${errorText(error.result).replace(/^.*(failed|ERROR): +/, '')}`
+  );
+}
+
+/** Returns the SQLSTATE and the message of a failed query, or undefined unless the server has answered with them. */
+export async function serverErrorIn(
+  context: Context,
+  error: unknown,
+): Promise<{ readonly sqlState: string; readonly message: string } | undefined> {
+  if (!(error instanceof QueryError)) return undefined;
+  const sqlState = await sqlStateOf(context, error.result, error.login);
+  const [, message = ''] = /: {2}(?:[0-9A-Z]{5}: )?(.*)/.exec(error.result.stderr) ?? [];
+  return sqlState === undefined ? undefined : { sqlState, message };
 }
 
 export function endpointArguments(context: Context): string[] {
@@ -210,7 +236,7 @@ export async function query(
   options = '',
   database = 'postgres',
 ): Promise<string> {
-  const where = endpointArguments(context);
+  const where = [...endpointArguments(context), ...WITH_SQLSTATE];
   const env = {
     PGOPTIONS: `${SESSION_OPTIONS} ${options}`,
     // libpq counts whole seconds, and may give up one of them early.
@@ -222,12 +248,15 @@ export async function query(
     runAsServerUser(context, 'psql', [...where, '-d', connection, '-XwAtqc', statement], timeoutMs, { env });
   const result = await run(name);
   if (result.code === 0) return result.stdout.trim();
-  if (NO_CONNECTION.test(result.stderr)) {
+  const login = { ...localEndpoint(context), user: context.parameters.user, database };
+  const isRefused = isLoginRefused(result) && isReady(context);
+  // Without an SQLSTATE, a connection may have become free for a moment.
+  if (isRefused && [TOO_MANY_CONNECTIONS, undefined].includes(await sqlStateOf(context, result, login))) {
     // A replication connection to a database also runs SQL, and counts against max_wal_senders instead.
     const spare = await run(`${name} replication=database`);
     if (spare.code === 0) return spare.stdout.trim();
   }
-  throw new QueryError(result);
+  throw new QueryError(result, login);
 }
 
 /**
@@ -254,6 +283,11 @@ export async function readReplayEnd(context: Context): Promise<bigint | undefine
 export function localEndpoint({ parameters }: Context): { readonly port: string; readonly socket: string } {
   const lines = readLines(join(parameters.pgdata, 'postmaster.pid'));
   return { port: lines[3]?.trim() || '5432', socket: lines[4]?.trim() || 'localhost' };
+}
+
+/** Returns true if postmaster.pid says that the server has finished its start, and is not shutting down. */
+export function isReady({ parameters }: Context): boolean {
+  return readLines(join(parameters.pgdata, 'postmaster.pid'))[7]?.trim() === 'ready';
 }
 
 /** Returns true if the data directory has standby.signal, whether or not the server is running. */

@@ -39,10 +39,23 @@ export function ownSettings(context: Context): string[] {
   );
 }
 
-function dueChanges(context: Context): Record<string, string | undefined> {
+/** Returns, as `NAME=VALUE`, what will replace the agent's settings once this file is postgresql.conf. */
+export function tlsOverrides(context: Context, file: string): string[] {
+  const changes = dueChanges(context, file);
+  // The agent's certificate may not have been written yet.
+  if (changes.ssl_key_file) return ['ssl=off'];
+  const values = new Map([
+    ['ssl_cert_file', 'server.crt'],
+    ['ssl_key_file', 'server.key'],
+    ...settingsIn(file),
+  ]);
+  return Object.entries(changes).map(([name, value]) => `${name}=${value ?? values.get(name)}`);
+}
+
+function dueChanges(context: Context, file = mainFile(context)): Record<string, string | undefined> {
   const local = localSettings(context);
   if (!local.has(MARK)) return {};
-  const main = new Map(settingsIn(mainFile(context)));
+  const main = new Map(settingsIn(file));
   const hasCertificate =
     FILES.some((name) => main.has(name) || (local.get(name) ?? SERVER_PEM) !== SERVER_PEM) ||
     existsSync(join(context.parameters.pgdata, 'server.crt'));

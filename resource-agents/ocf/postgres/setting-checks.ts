@@ -1,11 +1,11 @@
 import { existsSync, rmSync } from 'node:fs';
-import { totalmem } from 'node:os';
 import { join, resolve } from 'node:path';
-import { programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
+import { programDirectory } from '../../shared/database/server-programs.ts';
 import { mainFile, settingsIn } from './configuration-files.ts';
 import type { ManagedSection } from './managed-section.ts';
 import type { Context } from './parameters.ts';
-import { ownSettings } from './server-tls.ts';
+import { ownSettings, tlsOverrides } from './server-tls.ts';
+import { startProblem } from './trial-start.ts';
 
 /** The settings that the agent sets itself, or by which it and the other nodes find the server. */
 const RESERVED = new RegExp(
@@ -18,7 +18,6 @@ const MINIMUM: Readonly<Record<string, number>> = {
   max_wal_senders: 10,
   max_replication_slots: 10,
 };
-const BLOCK_BYTES = 8192;
 
 export function isReservedSetting(name: string): boolean {
   return RESERVED.test(name);
@@ -35,13 +34,11 @@ export async function settingsProblem(
   // The trial lies beside the real file, so that it includes the same files.
   const trial = `${section.path}.holdfast-trial`;
   section.write(lines, trial);
-  const args = ['-C', 'shared_buffers', '-D', context.parameters.pgdata, '-c', `config_file=${trial}`];
-  const result = await runAsServerUser(context, 'postgres', args).finally(() =>
-    rmSync(trial, { force: true }),
-  );
-  if (result.code !== 0)
-    return /(?:LOG|FATAL): +(.*?)(?: in file .*)?$/m.exec(result.stderr)?.[1] ?? 'postgres -C has failed';
-  return Number(result.stdout) * BLOCK_BYTES < totalmem() ? undefined : 'shared_buffers exceeds the memory';
+  try {
+    return await startProblem(context, trial, tlsOverrides(context, trial));
+  } finally {
+    rmSync(trial, { force: true });
+  }
 }
 
 /** Finds what the server would notice only when it starts, or when a session begins. */

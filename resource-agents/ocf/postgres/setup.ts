@@ -22,11 +22,18 @@ import { presentLocalData } from './local-data.ts';
 import { isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
+import { unloadedProblem } from './reload-server.ts';
 import { replicationError } from './remote-primary.ts';
 import { confirmLogin, createApplication, nextLogin } from './roles.ts';
-import { isStandby, readServerStatus } from './server-status.ts';
+import { isReady, isStandby, readServerStatus } from './server-status.ts';
 import { isReservedSetting } from './setting-checks.ts';
-import { checkSettings, outdatedFile, sharedProblem, sharedWarnings } from './shared-configuration.ts';
+import {
+  checkSettings,
+  outdatedFile,
+  sharedProblem,
+  sharedWarnings,
+  withSharedLock,
+} from './shared-configuration.ts';
 
 const OLDEST_SERIES = 13;
 /** Marks a database that `prepare` has made, and its replicas. A repeated command keeps it. */
@@ -41,7 +48,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   prepare: (context, argument) => prepare(context, argument('source'), argument('adopts') === 'true'),
   check: async (context) => refuse(await sharedProblem(context)),
   'check-settings': async (context) => refuse(await checkSettings(context)),
-  verify,
+  verify: (context, argument) => verify(context, argument('reloads') === 'true'),
   pending,
   'local-data': presentLocalData,
   // An adopted server has its own applications.
@@ -159,10 +166,13 @@ export async function initdb(context: Context, directory: string): Promise<void>
     for (const name of CONFIGURATION_FILES) rmSync(join(directory, name));
 }
 
-/** Fails until this node's monitor has applied the parameters, and its password opens the primary. */
-async function verify(context: Context): Promise<void> {
+/** Fails until this node's server has loaded the parameters, and its password opens the primary. */
+async function verify(context: Context, reloads: boolean): Promise<void> {
   const file = await outdatedFile(context);
   if (file !== undefined) refuse(sharedWarnings(context)[0] ?? `${file} is not up to date yet`);
+  // The monitor holds the lock from its first write until it has sent the signal.
+  if (reloads && isReady(context) && postmasterPid(context.parameters.pgdata) !== undefined)
+    await withSharedLock(context, async () => refuse(await unloadedProblem(context)));
   const view = await readClusterView(context);
   const primary = view.record?.primary;
   if (primary !== undefined) refuse(await replicationError(context, connectionTo(context, view, primary)));

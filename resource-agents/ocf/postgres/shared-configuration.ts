@@ -39,7 +39,8 @@ export async function applyShared(context: Context, answers: boolean): Promise<b
   let isOutdated = false;
   try {
     isOutdated = (await outdatedFile(context)) !== undefined;
-    if (isOutdated) await locked(context, async () => problems.push(...(await writeFiles(context, answers))));
+    if (isOutdated)
+      await withSharedLock(context, async () => problems.push(...(await writeFiles(context, answers))));
   } catch (error) {
     problems.push(`the shared configuration is not applied: ${(error as Error).message}`);
   }
@@ -52,7 +53,7 @@ export async function applyShared(context: Context, answers: boolean): Promise<b
 export async function sharedProblem(context: Context): Promise<string | undefined> {
   const { hba } = await sectionsOf(context);
   let problem = overrideWarnings(context)[0];
-  await locked(context, async () => {
+  await withSharedLock(context, async () => {
     problem ??= await checkSettings(context);
     if (!hba.has(rulesOf(context))) problem ??= await tryRules(context, hba, false);
   });
@@ -76,8 +77,13 @@ export function sharedWarnings(context: Context): string[] {
           'the shared configuration has no effect without replication_password and a replication_user of its own',
         ]
       : [];
-  const refused = unlessAbsent(() => readFileSync(refusalFile(context), 'utf8'))?.split('\n') ?? [];
-  return [...refused, ...overrideWarnings(context)];
+  return [...refusedShared(context), ...overrideWarnings(context)];
+}
+
+/** Returns what `applyShared` has last refused. Each entry names the part and, after a colon, the cause. */
+export function refusedShared(context: Context): string[] {
+  if (!isManaged(context)) return [];
+  return unlessAbsent(() => readFileSync(refusalFile(context), 'utf8'))?.split('\n') ?? [];
 }
 
 function overrideWarnings(context: Context): string[] {
@@ -214,7 +220,7 @@ async function passwordSection(
   });
 }
 
-async function locked(context: Context, task: () => Promise<unknown>): Promise<void> {
+export async function withSharedLock(context: Context, task: () => Promise<unknown>): Promise<void> {
   mkdirSync(context.runFolder, { recursive: true });
   // One lock serves all resources, because they may share .pgpass.
   const lock = join(context.runFolder, 'postgres-shared.lock');

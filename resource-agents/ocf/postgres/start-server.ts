@@ -7,12 +7,9 @@ import { removeStaleLocks } from '../../shared/processes/server-processes.ts';
 import { raisedSettings } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
 import { configErrorIn } from './server-log.ts';
-import { isStandby, readServerStatus, refusalIn } from './server-status.ts';
+import { isReady, isStandby, readServerStatus, refusalIn } from './server-status.ts';
 import { prepareTls } from './server-tls.ts';
 import { applyShared } from './shared-configuration.ts';
-
-/** The usual errors during a start, which need no closer look. */
-const STARTING = /the database system is|No such file|Connection refused/;
 
 /**
  * Starts the server without waiting for it. @throws AgentError if its configuration is invalid
@@ -67,6 +64,6 @@ export function logOf(context: Context, debianLogs = '/var/log/postgresql'): str
 export async function answersQueries(context: Context): Promise<boolean> {
   return readServerStatus(context).then(
     () => true,
-    async (error) => !STARTING.test(String(error)) && (await refusalIn(context, error)) !== undefined,
+    async (error) => isReady(context) && (await refusalIn(context, error)) !== undefined,
   );
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type AgentContext, type replication, unlessAbsent } from '@holdfast/agent-sdk';
-import { resourceIdOf } from '@holdfast/model';
+import { attributeOf, ownIds, readScope } from './cluster-xml.ts';
 
 /*
  * An operator marks an instance with `location ID CLONE role=Promoted -inf: NODE`. The bans of `resource move` and
@@ -39,10 +39,9 @@ export function synchronousCandidates(
 }
 
 async function hasConstraint(context: AgentContext): Promise<boolean> {
-  const query = (scope: string) => context.runChecked('cibadmin', ['--query', '--scope', scope]);
-  const banned = [...(await query('constraints')).matchAll(/<rsc_location [^>]*\/>/g)].flatMap(
-    ([element]) => {
-      const value = (name: string) => new RegExp(` ${name}="([^"]*)"`).exec(element)?.[1] ?? '';
+  const banned = ((await readScope(context, 'constraints')).match(/<rsc_location [^>]*\/>/g) ?? []).flatMap(
+    (tag) => {
+      const value = (name: string) => attributeOf(tag, name);
       const isBan = /^-inf/i.test(value('score')) && /^(promoted|master)$/i.test(value('role'));
       return isBan && value('node') === context.nodeName && !value('id').startsWith('cli-')
         ? value('rsc')
@@ -50,12 +49,7 @@ async function hasConstraint(context: AgentContext): Promise<boolean> {
     },
   );
   if (banned.length === 0) return false;
-  const id = resourceIdOf(context.instance);
-  const clones = [
-    ...(await query('resources')).matchAll(/<(clone|master)(?: [^>]*?)? id="([^"]*)".*?<\/\1>/gs),
-  ];
-  const clone = clones.find(([element]) => element.includes(`<primitive id="${id}"`))?.[2];
-  return banned.some((each) => each === id || each === clone);
+  return ownIds(context, await readScope(context, 'resources')).some((id) => banned.includes(id));
 }
 
 function markOf({ runFolder, instance }: AgentContext): string {

@@ -1,13 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CommandResult } from '@holdfast/agent-sdk';
+import { type Login, PSQL, sqlStateOf } from './postgres-errors.ts';
 import { runAsServerUser, type ServerContext } from './server-programs.ts';
 import { toleranceMs } from './slow-servers.ts';
 
-/** Errors that show that the server hangs or has lost its storage, which another node would cure. */
-const BROKEN = /timeout expired|could not (open|read|write|access|stat) |Input\/output error/;
-/** Exit codes of psql. */
-const PSQL = { statementFailed: 1, connectionFailed: 2 };
+/** The SQLSTATEs of failing storage, which another node would cure: system errors, corruption and a full disk. */
+const BROKEN = /^(58...|XX00[12]|53100)$/;
+/** For other errors of a file, the server uses the SQLSTATE of a missing privilege or none. It names the file. */
+const DATA_FILE = /\b(global\/\w|base\/\d|pg_(tblspc|xact|wal|subtrans|multixact)\/\w)/;
+/** The message is libpq's own, and psql runs in the C locale. */
+const NO_ANSWER = 'timeout expired';
 
 /** The options that keep a monitor's statements out of the server's log. They need a superuser. */
 export const UNLOGGED_OPTIONS = [
@@ -27,13 +30,23 @@ export function pingServer(context: ServerContext, where: readonly string[]): Pr
   return runAsServerUser(context, 'pg_isready', args, (seconds + 4) * 1000);
 }
 
-/** Returns true if psql has failed because a working server has refused the login or the statement. */
-export async function isRefusal(
+/**
+ * Returns a value if psql has failed because a working server has refused the login or the statement.
+ * @param result of a run `WITH_SQLSTATE`
+ */
+export async function refusalOf(
   context: ServerContext,
-  { code, stderr }: CommandResult,
-  where: readonly string[],
-): Promise<boolean> {
-  if (BROKEN.test(stderr) || !existsSync(join(context.parameters.pgdata, 'global/pg_control'))) return false;
-  if (code === PSQL.statementFailed) return true;
-  return code === PSQL.connectionFailed && (await pingServer(context, where)).code === 0;
+  result: CommandResult,
+  login: Login,
+): Promise<{ readonly sqlState: string | undefined } | undefined> {
+  const { code, stderr } = result;
+  const hasData = existsSync(join(context.parameters.pgdata, 'global/pg_control'));
+  if (!hasData || stderr.includes(NO_ANSWER) || DATA_FILE.test(stderr)) return undefined;
+  const where = ['-h', login.socket, '-p', login.port, '-U', login.user];
+  const hasAnswered =
+    code === PSQL.statementFailed ||
+    (code === PSQL.connectionFailed && (await pingServer(context, where)).code === 0);
+  if (!hasAnswered) return undefined;
+  const sqlState = await sqlStateOf(context, result, login);
+  return BROKEN.test(sqlState ?? '') ? undefined : { sqlState };
 }

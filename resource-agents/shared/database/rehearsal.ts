@@ -21,6 +21,7 @@ export type RehearsalFacts = Pick<
   | 'lastBackupAtMs'
   | 'backupDueAtMs'
   | 'localData'
+  | 'lacks'
 >;
 
 /** The pause between two examinations is this multiple of their duration, within these limits. */
@@ -72,10 +73,10 @@ export interface ExaminationOptions {
  * Returns the last facts about an instance, and examines it again when that is due. The examination remains a small
  * part of the time, and never fails the caller. It must not block, because only a promise can be abandoned.
  */
-export async function recentFacts(
+export async function recentFacts<More extends object = object>(
   { path, key, isUrgent, steadySeconds = 0, prevents = 'rebuild' }: ExaminationOptions,
-  examine: () => Promise<RehearsalFacts>,
-): Promise<RehearsalFacts> {
+  examine: () => Promise<RehearsalFacts & Partial<More>>,
+): Promise<RehearsalFacts & Partial<More>> {
   // A file that a killed monitor has left unfinished lacks the last field.
   const text = unlessAbsent(() => readFileSync(path, 'utf8')) ?? '';
   const last = /"dueSeconds":[\d.]+}$/.test(text) ? JSON.parse(text) : undefined;
@@ -102,14 +103,15 @@ export async function recentFacts(
   } catch {
     // The run directory is full, so the next monitor examines the instance again.
   }
-  return facts;
+  return facts as RehearsalFacts & Partial<More>;
 }
 
 function findingsOf({ obstacles, refusedBy, accessRules }: RehearsalFacts): string {
   return JSON.stringify([obstacles, refusedBy, accessRules]);
 }
 
-function withinLimit(examine: () => Promise<RehearsalFacts>): Promise<RehearsalFacts> {
+/** Abandons an examination that could make the monitor time out. */
+export function withinLimit<Result>(examine: () => Promise<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
     const late = new Error(`the examination takes more than ${EXAMINATION_MS / 1000} s`);
     const timer = setTimeout(() => reject(late), EXAMINATION_MS);

@@ -39,6 +39,8 @@ export async function runAsServerUser(
   // Unset HOME, which is root's: since version 15, libpq looks there for .pgpass and certificates.
   const env = {
     ...serverEnvironment(context),
+    // The output is parsed. Holdfast's daemon sets this too, but another caller of the agent may not.
+    LC_ALL: 'C',
     ...(identity.uid === undefined ? {} : { HOME: undefined }),
     ...more.env,
   };

@@ -1,7 +1,7 @@
 import { replication } from '@holdfast/agent-sdk';
 import type { Context } from './flavor.ts';
 
-/** Promotion scores. A primary with a full disk (`full`) yields to a replica, unless that is low on space (`tight`). */
+/** Promotion scores. A primary with a full disk (`full`) yields to a replica, unless that is low on space or cannot serve (`tight`). */
 export const SCORE = { promoted: 1000, replica: 100, full: 10, tight: 5 } as const;
 
 /**

@@ -1,6 +1,7 @@
 import { type AgentState, ReplicationBoard, type replication } from '@holdfast/agent-sdk';
 import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
 import { neverPromotedOf, refreshNeverPromoted } from '../database/never-promoted.ts';
+import { replacedProgram } from '../database/replaced-program.ts';
 import type { Context } from './flavor.ts';
 import { missingFilesReason } from './missing-files.ts';
 import { OpenSession } from './open-session.ts';
@@ -84,7 +85,17 @@ async function observe(
   const volumes = volumesOf(context);
   const storage = [missingFilesReason(context), diskFullReason(...volumes), hasAmpleSpace(...volumes)];
   const peers = reports.map((each) => ({ ...each, atMs: 0, freeBytes: 0, dataBytes: 0 }));
-  const all = [pid, state, clients, peers, storage, options, neverPromotedOf(context), context.parameters];
+  const all = [
+    pid,
+    replacedProgram(pid),
+    state,
+    clients,
+    peers,
+    storage,
+    options,
+    neverPromotedOf(context),
+    context.parameters,
+  ];
   return { own, appearance: JSON.stringify(all, (_, each) => (typeof each === 'bigint' ? `${each}` : each)) };
 }
 

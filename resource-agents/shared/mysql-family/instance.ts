@@ -1,7 +1,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AgentError, type AgentState, ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { unfitReasons } from '@holdfast/replication';
 import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
+import { confirmedLacks } from '../database/lacks.ts';
 import { neverPromotedOf, refreshNeverPromoted } from '../database/never-promoted.ts';
 import { obstaclesTo } from '../database/rehearsal.ts';
 import { dataEntries, finishSetAside } from '../database/set-aside.ts';
@@ -573,10 +575,14 @@ export class Instance {
     // A stale score is harmless, because a promotion queries all other replicas again. Only that shows whether one
     // that is still applying has received anything more, so it is tried once.
     const isWorthTrying = state !== undefined && last?.cutAt !== cutAt;
-    // If the replica with the most data must not be promoted, another fetches that data.
-    const isSuccessor = ({ node, followers }: { node: string; followers: readonly string[] }) =>
-      (reports.some((each) => each.node === node && each.neverPromoted) ? followers[0] : node) ===
-      context.nodeName;
+    // If the replica with the most data must not be promoted or cannot serve, another fetches that data.
+    const isSuccessor = ({ node, followers }: { node: string; followers: readonly string[] }) => {
+      const allowed = [node, ...followers].flatMap(
+        (name) => reports.find((each) => each.node === name && !each.neverPromoted) ?? [],
+      );
+      const fit = allowed.find((each) => unfitReasons(each).length === 0);
+      return [allowed[0]?.node, fit?.node].includes(context.nodeName ?? '');
+    };
     if (chosen.kind === 'chosen' ? isSuccessor(chosen) : chosen.why === 'applying' && isWorthTrying)
       await board.setPromotionScore(this.#score());
     const isFinal = reports.every((each) => each.role !== 'replica' || each.cutAt === cutAt || each.stalled);
@@ -624,10 +630,11 @@ export class Instance {
     });
   }
 
-  /** Returns this replica's score. A primary with a full disk hands over only to one with ample space. */
+  /** Returns this replica's score. A primary with a full disk hands over only to one that is fit and has ample space. */
   #score(): number | undefined {
     if (!this.#hasDiskSpace() || missingFilesReason(this.#context) !== undefined) return undefined;
-    return hasAmpleSpace(...volumesOf(this.#context)) ? SCORE.replica : SCORE.tight;
+    const isFit = confirmedLacks(this.#context).length === 0;
+    return isFit && hasAmpleSpace(...volumesOf(this.#context)) ? SCORE.replica : SCORE.tight;
   }
 
   #hasDiskSpace(): boolean {

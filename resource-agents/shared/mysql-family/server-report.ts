@@ -1,11 +1,14 @@
 import type { replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
+import { judgeLacks, type Lack } from '../database/lacks.ts';
 import { neverPromotedOf } from '../database/never-promoted.ts';
 import { obstaclesTo, type RehearsalFacts, recentFacts } from '../database/rehearsal.ts';
+import { pendingProgram } from '../database/replaced-program.ts';
 import { proofOf } from './completeness.ts';
 import { filterFlags } from './filters.ts';
 import { type Context, runFile } from './flavor.ts';
 import { missingFilesReason, rememberParts } from './missing-files.ts';
+import { lackingPlugins } from './needed-plugins.ts';
 import { optionValue, pendingOptions, startedVerbatimOptions } from './pending-restart.ts';
 import { findRefusals, serverFacts } from './rehearsal.ts';
 import { isDraining } from './replication-state.ts';
@@ -45,7 +48,17 @@ export async function describeServer(
     () => undefined,
     (error: Error) => `replication_user cannot be set up: ${error.message}`,
   );
-  const facts = await examine(context, parts, state, isCut || isHanging);
+  const { lacking, ...facts } = await examine(context, parts, state, isCut || isHanging);
+  const examination = {
+    isPrimary: role === 'primary',
+    found: lacking ?? [],
+    isComplete: lacking !== undefined,
+  };
+  // Only a lack needs a control.
+  const others = lacking?.length
+    ? (await parts.board.reports()).filter((each) => each.node !== context.nodeName)
+    : [];
+  const fitness = judgeLacks(context, examination, others);
   const missing = missingFilesReason(context);
   const full = diskFullReason(...volumesOf(context));
   // The error with which the connection to a lost primary ended would hide the progress.
@@ -54,7 +67,13 @@ export async function describeServer(
     (options) => pendingOptions(context, options),
     () => [],
   );
-  const pendingRestart = [...new Set([...changed, ...pendingTls(context, state)])];
+  const pendingRestart = [
+    ...new Set([
+      ...changed,
+      ...pendingTls(context, state),
+      ...pendingProgram(serverProcess(context).find()?.pid),
+    ]),
+  ];
   const localData = localSettings(context);
   return {
     position,
@@ -69,6 +88,7 @@ export async function describeServer(
     ...filterFlags(context, state, role),
     ...(warning === undefined ? {} : { trouble: warning }),
     ...facts,
+    ...fitness,
     ...more,
     ...(missing === undefined ? {} : { incomplete: true, trouble: missing }),
     ...(missing !== undefined && role === 'replica' ? { stalled: true } : {}),
@@ -76,6 +96,7 @@ export async function describeServer(
       ...known,
       ...obstaclesTo(state.isWritable ? 'copy' : 'promotion', userFailure),
       ...(facts.obstacles ?? []),
+      ...fitness.obstacles,
     ],
   };
 }
@@ -106,35 +127,41 @@ async function examine(
   { sql, board, addresses }: PrimaryParts,
   { isWritable, upstream }: ReplicationState,
   isUrgent: boolean,
-): Promise<RehearsalFacts> {
+): Promise<RehearsalFacts & { readonly lacking?: readonly Lack[] }> {
   const key = JSON.stringify([isWritable, serverProcess(context).find(), missingFilesReason(context)]);
   const step = isWritable ? 'copy' : 'promotion';
-  return recentFacts({ path: runFile(context, '.rehearsal'), key, isUrgent }, async () => {
-    const options = await readVerbatimOptions(context).catch(() => undefined);
-    if (options !== undefined) rememberVolumes(context, (name) => optionValue(context, options, name));
-    const unlisted = await rememberParts(context, sql, startedVerbatimOptions(context)).then(
-      () => undefined,
-      (error: Error) => `its files cannot be listed: ${error.message}`,
-    );
-    // A replica that is not connected already reports why, and a new one may not have received the user yet.
-    const peers = (await board.reports()).filter(
-      ({ node, role, incomplete }) =>
-        node !== context.nodeName &&
-        !incomplete &&
-        (role === 'replica' || (role === 'primary' && upstream?.isConnected)),
-    );
-    const [facts, refusals] = await Promise.all([
-      serverFacts(context, sql, isWritable),
-      findRefusals(
-        context,
-        addresses,
-        peers.map(({ node }) => node),
-      ),
-    ]);
-    return {
-      ...facts,
-      ...refusals,
-      obstacles: [...obstaclesTo(step, unlisted), ...(facts.obstacles ?? [])],
-    };
-  });
+  return recentFacts<{ lacking: readonly Lack[] }>(
+    { path: runFile(context, '.rehearsal'), key, isUrgent },
+    async () => {
+      const options = await readVerbatimOptions(context).catch(() => undefined);
+      if (options !== undefined) rememberVolumes(context, (name) => optionValue(context, options, name));
+      const unlisted = await rememberParts(context, sql, startedVerbatimOptions(context)).then(
+        () => undefined,
+        (error: Error) => `its files cannot be listed: ${error.message}`,
+      );
+      // A replica that is not connected already reports why, and a new one may not have received the user yet.
+      const peers = (await board.reports()).filter(
+        ({ node, role, incomplete }) =>
+          node !== context.nodeName &&
+          !incomplete &&
+          (role === 'replica' || (role === 'primary' && upstream?.isConnected)),
+      );
+      const [facts, refusals] = await Promise.all([
+        serverFacts(context, sql, isWritable),
+        findRefusals(
+          context,
+          addresses,
+          peers.map(({ node }) => node),
+        ),
+      ]);
+      // `serverFacts` has reported a server that cannot be examined.
+      const lacking = await lackingPlugins(sql).catch(() => undefined);
+      return {
+        ...facts,
+        ...refusals,
+        ...(lacking && { lacking }),
+        obstacles: [...obstaclesTo(step, unlisted), ...(facts.obstacles ?? [])],
+      };
+    },
+  );
 }

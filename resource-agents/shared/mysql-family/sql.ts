@@ -22,8 +22,16 @@ const ACCESS_DENIED =
   /^ERROR (\d+ \(\w+\): Received error packet .* )?(1045|1130|1524|1698|1820|1862|3118|3955|4151) /;
 /** Errors of the server itself. The numbers from 2000 to 2999 are those of the client. */
 const SERVER_ERROR = /^ERROR (\d+ \(\w+\): Received error packet |[13-9]\d{3} )/;
-/** A server with these errors is shutting down or has lost its storage, which another node would cure. */
-const BROKEN = /^ERROR 1053 |errno|Errcode|from storage engine/;
+/**
+ * A server with these errors is shutting down (1053), or passes on an error of a file, a storage engine or the system,
+ * which another node would cure. Their texts depend on `lc_messages`.
+ */
+const BROKEN = new Set([
+  1004, 1005, 1006, 1009, 1010, 1011, 1013, 1014, 1015, 1016, 1017, 1018, 1019, 1021, 1023, 1024, 1025, 1026,
+  1030, 1039, 1053, 1126, 1135, 1388, 1467, 1538, 3680,
+]);
+/** Captures the server's error number, in either form. */
+const ERROR_NUMBER = /^ERROR (?:\d+ \(\w+\): Received error packet .*? )?(\d+) /;
 /** What MySQL's client prints on standard output instead of error 1862. */
 const EXPIRED = 'Please use --connect-expired-password';
 
@@ -108,7 +116,7 @@ export class Sql implements SqlClient {
       const message = `query on ${this.#address ?? 'the local server'} failed: ${lastLine}`;
       if (TOO_MANY_CONNECTIONS.test(lastLine)) throw new TooManyConnectionsError(message);
       if (ACCESS_DENIED.test(lastLine)) throw new RefusedError(message);
-      throw SERVER_ERROR.test(lastLine) && !BROKEN.test(lastLine)
+      throw SERVER_ERROR.test(lastLine) && !BROKEN.has(Number(ERROR_NUMBER.exec(lastLine)?.[1]))
         ? new AnsweredError(message)
         : new AgentError(message);
     }

@@ -86,12 +86,19 @@ export function databaseHealth(
       warn(id, `its state is unknown, because the attribute ${name} is malformed`, node);
     const obstacles = lastingObstacles(reports);
     for (const report of reports) {
-      const found = obstacles.filter(({ node }) => node === report.node).map(obstacleText);
+      const own = obstacles.filter(({ node }) => node === report.node);
+      // A drain may be what repairs an unfit host. The forecast keeps it from making that host the primary.
+      const unfit = own.filter(({ prevents }) => prevents === 'service');
+      const found = own.filter((each) => !unfit.includes(each)).map(obstacleText);
       const problem = [replicaProblem(report, wallMs) ?? [], found].flat().join('; ').replace(/\.$/, '');
       const isMonitored = !database.unmonitored.includes(report.node);
       // A drain waits for the end of `DATABASE_DEGRADED`, but not of `REPLICA_WARNING`.
       const isRelied = problem !== '' && !report.neverPromoted;
-      const minor = [...(isRelied || problem === '' ? [] : [problem]), ...replicaWarnings(report, reports)];
+      const minor = [
+        ...(isRelied || problem === '' ? [] : [problem]),
+        ...unfit.map(obstacleText),
+        ...replicaWarnings(report, reports),
+      ];
       if (report.hasLostCommits) warn(id, problem, report.node, 'DATABASE_LOST_COMMITS');
       else if (isRelied && isMonitored) warn(id, problem, report.node);
       else if (minor.length > 0 && isMonitored) warn(id, minor.join('; '), report.node, 'REPLICA_WARNING');

@@ -80,6 +80,17 @@ describe('rule 23: the status promises a database failover only if the agents wo
     });
   });
 
+  test('a replica that cannot serve is named, and the last one ends the promise', () => {
+    const unfit = { obstacles: [{ prevents: 'service', reason: 'a library is missing' }] } as const;
+    expect(health({ n2: unfit })).toEqual({
+      warnings: [
+        expect.stringContaining('on n2: this instance cannot serve the database, because a library'),
+      ],
+      harmful: [],
+    });
+    expect(health({ n2: unfit, n3: unfit }).harmful).toEqual(['n1']);
+  });
+
   test('healthy replicas make every node safe to lose', () => {
     expect(health({})).toEqual({ warnings: [], harmful: [] });
   });

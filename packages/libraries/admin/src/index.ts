@@ -49,7 +49,7 @@ export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
 export { describeUnitRisks } from './configuration/unit-risks.ts';
 export { acceptance, costsOfPreview, requireConsent } from './database/change-costs.ts';
-export { changeShared, pendingSettings, requireShared } from './database/change-shared.ts';
+export { changeShared, pendingSettings, repairSettings, requireShared } from './database/change-shared.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';
 export { createDatabase } from './database/create-database.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';

@@ -450,7 +450,7 @@ export const FINDINGS = {
     level: 'warning',
     delay: 'warning',
     meaning:
-      'A database instance has a problem that delays no failover or drain, such as a failing WAL archive.',
+      'A database instance has a problem that replication does not, such as a failing WAL archive or a missing library.',
     about: "resource, instance's node",
     remedy: 'Run `holdfast db status`.',
   },

@@ -9,6 +9,7 @@ export * from './drbd/drbd-fencing.ts';
 export * from './drbd/drbd-output.ts';
 export * from './drbd/drbd-resources.ts';
 export * from './drbd/drbd-state.ts';
+export * from './fitness.ts';
 export * from './inspectable-databases.ts';
 export { decodeKeyValues, encodeKeyValues } from './key-value-encoding.ts';
 export {

@@ -5,6 +5,7 @@ import {
   replicationRecordName,
   resourceValues,
 } from '@holdfast/model';
+import { unfitReasons } from './fitness.ts';
 import { inspectableDatabases } from './inspectable-databases.ts';
 import { dataLeftBehind, disposableKinds, LOCAL_DATA_KINDS } from './local-data.ts';
 import { type CopyReport, replicaReportFromText } from './replica-report.ts';
@@ -13,13 +14,13 @@ import { blocksCommits } from './safe-to-lose.ts';
 import { oneDiskCommand } from './synchronous-mode.ts';
 
 /** What planned work can cost a database. An operator consents to each kind by its name. */
-export const COST_KINDS = [...LOCAL_DATA_KINDS, 'waiting-writes'] as const;
+export const COST_KINDS = [...LOCAL_DATA_KINDS, 'waiting-writes', 'unfit-primary'] as const;
 export type CostKind = (typeof COST_KINDS)[number];
 
 export interface PlannedCost {
   readonly database: string;
   readonly kind: CostKind;
-  /** The tables, slots or settings concerned. */
+  /** The tables, slots or settings concerned, or the reasons why the next primary is unfit. */
   readonly names: readonly string[];
   /** The kinds that the resource declares disposable already. */
   readonly disposable?: readonly CostKind[];
@@ -41,6 +42,8 @@ export interface PlannedChange {
   readonly demotes?: boolean;
   /** The next primary. @default any of the replicas that remain */
   readonly successor?: string | undefined;
+  /** The next primary by the present scores. It is an unfit replica only if the change leaves no other choice. */
+  readonly likelySuccessor?: string | undefined;
 }
 
 /**
@@ -49,7 +52,7 @@ export interface PlannedChange {
  */
 export function plannedCosts(
   { id: database, parameter, record, reports }: ReportedDatabase,
-  { absent = [], demotes = false, successor }: PlannedChange,
+  { absent = [], demotes = false, successor, likelySuccessor }: PlannedChange,
   nowMs: number,
 ): PlannedCost[] {
   const primary = reports.find(({ role }) => role === 'primary');
@@ -71,7 +74,12 @@ export function plannedCosts(
   const waits =
     blocksCommits(parameter, record, reports, nowMs, absent) &&
     !blocksCommits(parameter, record, reports, nowMs);
-  return waits ? [...costs, { database, kind: 'waiting-writes', names: [] }] : costs;
+  if (waits) costs.push({ database, kind: 'waiting-writes', names: [] });
+  const likely = successors.filter(({ node }) => node === (likelySuccessor ?? node));
+  const reasons = likely.map((each) => unfitReasons(each).map((reason) => `${each.node}: ${reason}`));
+  if (demotes && reasons.length > 0 && reasons.every((each) => each.length > 0))
+    costs.push({ database, kind: 'unfit-primary', names: reasons.flat() });
+  return costs;
 }
 
 /** Returns the databases of the shipped agents, with the reports of the nodes that are online. */
@@ -104,6 +112,8 @@ export function describeCost({ database, kind, names }: PlannedCost): string {
       return `${database} would lose its settings from ALTER SYSTEM or SET PERSIST (${list})`;
     case 'waiting-writes':
       return `the writes to ${database} would wait, because too few replicas would remain for synchronous=strict`;
+    case 'unfit-primary':
+      return `the next primary of ${database} could not serve it (${list})`;
   }
 }
 
@@ -127,6 +137,7 @@ function alternativeTo(
 ): string {
   if (kind === 'waiting-writes')
     return `continue on one disk with: holdfast ${oneDiskCommand(database).join(' ')}`;
+  if (kind === 'unfit-primary') return 'repair that replica first';
   if (kind === 'settings') return 'give every node the same settings';
   // The command replaces the whole list.
   const added = all.filter((each) => each.database === database && each.kind !== 'settings');

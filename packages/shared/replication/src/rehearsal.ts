@@ -1,3 +1,4 @@
+import { runsReplacedProgram } from './fitness.ts';
 import { dataLeftBehind } from './local-data.ts';
 import type { CopyReport, Obstacle } from './replica-report.ts';
 
@@ -25,6 +26,7 @@ const CONSEQUENCES: Readonly<Record<Obstacle['prevents'], string>> = {
   rebuild: 'this instance could not be rebuilt',
   copy: 'no replica could be built',
   space: 'this instance could not be rebuilt beside its old data',
+  service: 'this instance cannot serve the database',
 };
 
 /**
@@ -47,7 +49,7 @@ export function rehearse(reports: readonly CopyReport[]): Rehearsal {
     );
   return {
     obstacles,
-    toPromote: select(['promotion'], 'failover'),
+    toPromote: select(['promotion', 'service'], 'failover'),
     toRebuild: select(['rebuild', 'space'], 'copy'),
   };
 }
@@ -112,9 +114,12 @@ export function replicaWarnings(report: CopyReport, reports: readonly CopyReport
     .filter(({ kind }) => isCandidate && kind === 'settings')
     .map(({ name }) => name);
   const lacks = `it lacks the primary's settings from ALTER SYSTEM or SET PERSIST (${settings.join(', ')}): give every node the same`;
+  const restart = report.replicaSet ? 'restart one member at a time' : 'run holdfast db restart';
+  const replaced = `the server still runs a program that has been replaced: ${restart}`;
   return [
     ...warnings,
     ...backupWarnings(report),
+    ...(runsReplacedProgram(report) ? [replaced] : []),
     ...(differs ? [access] : []),
     ...(settings.length > 0 ? [lacks] : []),
   ];

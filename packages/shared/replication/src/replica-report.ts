@@ -15,8 +15,18 @@ const ROLES: readonly ReplicaRole[] = ['primary', 'replica', 'building', 'stoppe
  * What an obstacle prevents. On any instance, `promotion` and `rebuild` are those of that instance. On the primary,
  * `commits` are its own, `failover` and `switchover` are to any replica, and `copy` is the rebuild of any instance.
  * `space` is a `rebuild` for which there is no room. Many healthy databases have it, so it causes no warning.
+ * `service` is that of the clients: the instance has the data and can be promoted, but its host lacks what the data needs.
  */
-const STEPS = ['commits', 'failover', 'switchover', 'promotion', 'rebuild', 'copy', 'space'] as const;
+const STEPS = [
+  'commits',
+  'failover',
+  'switchover',
+  'promotion',
+  'rebuild',
+  'copy',
+  'space',
+  'service',
+] as const;
 
 /** Something that an agent has found in the way of a step, or that it could not verify. */
 export interface Obstacle {
@@ -82,6 +92,11 @@ export interface CopyReport {
   readonly notes?: readonly string[];
   /** What the agent has found on its own node. `rehearse` adds what only a comparison of the nodes shows. */
   readonly obstacles?: readonly Obstacle[];
+  /**
+   * The keys of what the database needs and this host lacks, for the comparison with the other hosts. Absent if the
+   * instance has not been examined.
+   */
+  readonly lacks?: readonly string[];
   /** Problems that need an operator, but keep the instance from nothing. */
   readonly warnings?: readonly string[];
   /** The other instances that refuse the connection with which this one would replicate from them. */
@@ -112,7 +127,7 @@ export interface CopyReport {
   readonly freeBytes?: number;
   /** Identifies the replication session for which the report is valid. The agent chooses the value. */
   readonly session?: string;
-  /** Settings that take effect at the next server start, as `NAME=VALUE`, or `NAME` if the value is secret. */
+  /** Settings that take effect at the next server start, as `NAME=VALUE`, or `NAME` if the value is secret. See also `REPLACED_PROGRAM`. */
   readonly pendingRestart?: readonly string[];
   /** A pending setting is lower than the running one, so the primary must apply it before its replicas can. */
   readonly primaryFirst?: true;
@@ -151,6 +166,7 @@ export function replicaReportToText(report: CopyReport): string {
     hazards: report.hazards?.join('\n') || undefined,
     notes: report.notes?.join('\n') || undefined,
     obstacles: report.obstacles?.map(obstacleToText).join('\n') || undefined,
+    lacks: report.lacks?.map(oneLine).join('\n'),
     neverPromoted: report.neverPromoted && '1',
     warnings: report.warnings?.map(oneLine).join('\n') || undefined,
     refusedBy:
@@ -208,6 +224,7 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(fields.hazards ? { hazards: fields.hazards.split('\n') } : {}),
     ...(fields.notes ? { notes: fields.notes.split('\n') } : {}),
     ...(fields.obstacles ? { obstacles: fields.obstacles.split('\n').map(obstacleFromText) } : {}),
+    ...(fields.lacks === undefined ? {} : { lacks: fields.lacks.split('\n').filter(Boolean) }),
     ...(fields.neverPromoted === '1' ? { neverPromoted: true } : {}),
     ...(fields.warnings ? { warnings: fields.warnings.split('\n') } : {}),
     ...(fields.refusedBy ? { refusedBy: fields.refusedBy.split('\n').map(refusalFromText) } : {}),

@@ -42,6 +42,17 @@ describe('planned work', () => {
     expect(kinds(reports, change)).toEqual(expected);
   });
 
+  test.each<[string, PlannedChange, string[]]>([
+    ['a fit replica remains', { demotes: true, absent: ['n1'] }, []],
+    ['only the unfit one remains', { demotes: true, absent: ['n1', 'n3'] }, ['unfit-primary']],
+    ['constraints choose the unfit one', { demotes: true, likelySuccessor: 'n2' }, ['unfit-primary']],
+    ['the primary stays', { absent: ['n3'] }, []],
+  ])('with an unfit replica has the right costs if %s', (_, change, expected) => {
+    const obstacles = [{ prevents: 'service', reason: 'a library is missing' }] as const;
+    const all = reportsWith([], [], []).map((each) => (each.node === 'n2' ? { ...each, obstacles } : each));
+    expect(kinds(all, change)).toEqual(expected);
+  });
+
   test('may lose what the resource declares disposable', () => {
     expect(kinds(reports, { demotes: true }, { disposable: 'settings, unlogged-tables' })).toEqual([
       'replication-slots',

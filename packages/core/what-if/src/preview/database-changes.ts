@@ -20,8 +20,10 @@ export function databaseChanges(
     // An instance that is already stopping still has a report, and must not count as one that remains.
     const absent = reports.map(({ node }) => node).filter((node) => !then.nodes.includes(node));
     const demotes = before.promoted.some((node) => !then.promoted.includes(node));
-    // The agents may change their scores before the promotion, so the successor is not known.
-    if (demotes || absent.some((node) => before.nodes.includes(node))) changes.set(id, { absent, demotes });
+    // The agents may change their scores before the promotion, so the successor is not certain.
+    const likelySuccessor = demotes ? then.promoted[0] : undefined;
+    if (demotes || absent.some((node) => before.nodes.includes(node)))
+      changes.set(id, { absent, demotes, likelySuccessor });
   }
   return changes;
 }

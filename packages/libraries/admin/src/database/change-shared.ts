@@ -9,8 +9,11 @@ import { nodesIn, problemsIn, runOnNodes, type StepOutcome } from './setup-steps
 export type SharedParameter = 'settings' | 'hba' | 'replication_password';
 
 /** Returns the state of a database whose files the agent maintains. @throws HoldfastError DATABASE_NOT_READY */
-export async function requireShared(procedure: DatabaseProcedure): Promise<DatabaseState> {
-  const state = await procedure.require(() => undefined);
+export async function requireShared(
+  procedure: DatabaseProcedure,
+  { needsPrimary = true } = {},
+): Promise<DatabaseState> {
+  const state = await procedure.require(() => undefined, { needsPrimary });
   const parameter = parametersOf(state.information, state.id);
   const [user, replicator] = ['user', 'replication_user'].map((name) => parameter(name) ?? 'postgres');
   if (parameter('replication_password') && replicator !== user) return state;
@@ -32,22 +35,56 @@ export async function changeShared(
     dryRun,
   }: { readonly name: SharedParameter; readonly value: string; readonly dryRun: boolean },
 ): Promise<DatabaseState> {
-  const { client, id } = procedure;
+  const { id } = procedure;
   const problem = problemsIn(await runOnNodes(procedure, state.nodes, 'check', { [name]: value }));
   if (problem !== undefined) throw procedure.refusal(problem);
   const hosts = nodesIn(parametersOf(state.information, id)('hosts')) ?? [];
   for (const node of hosts.filter((each) => !state.nodes.includes(each)))
     procedure.log(`${id} is not running on ${node}, which checks and applies the change when it starts`);
   if (dryRun) return state;
+  await commit(procedure, state, name, value);
+  const expected = { [name]: value, reloads: String(name !== 'replication_password') };
+  return procedure.step('applying the change', {
+    missing: async ({ nodes }) => problemsIn(await runOnNodes(procedure, nodes, 'verify', expected)),
+  });
+}
+
+/**
+ * Changes the settings of a database without a primary, whose servers they may keep from starting. Every node that has
+ * an instance or a failed one checks them. The failed instances are then tried again.
+ * @throws HoldfastError DATABASE_NOT_READY
+ */
+export async function repairSettings(
+  procedure: DatabaseProcedure,
+  state: DatabaseState,
+  { value, dryRun }: { readonly value: string; readonly dryRun: boolean },
+): Promise<void> {
+  const online = state.status.nodes.filter((each) => each.state === 'online').map(({ name }) => name);
+  const nodes = online.filter((node) => state.nodes.includes(node) || state.failuresOn(node).length > 0);
+  const outcomes = await runOnNodes(procedure, nodes, 'check-settings', { settings: value });
+  const problem = problemsIn(outcomes);
+  // One node that can use the settings is better than none. The others keep those that they have.
+  if (problem !== undefined && outcomes.every((each) => each.problem !== undefined))
+    throw procedure.refusal(problem);
+  if (problem !== undefined) procedure.log(`not applied on ${problem}`);
+  if (dryRun) return;
+  await commit(procedure, state, 'settings', value);
+  await procedure.client.cleanup({ resource: procedure.id });
+}
+
+async function commit(
+  procedure: DatabaseProcedure,
+  state: DatabaseState,
+  name: SharedParameter,
+  value: string,
+): Promise<void> {
+  const { client, id } = procedure;
   await editConfiguration(client, (draft) => {
     if (
       (resourceValue(draft, id, 'params', name) ?? '') !== (parametersOf(state.information, id)(name) ?? '')
     )
       throw procedure.refusal(`its parameter ${name} has been changed in the meantime`);
     setResourceValue(draft, id, 'params', name, value || null);
-  });
-  return procedure.step('applying the change', {
-    missing: async ({ nodes }) => problemsIn(await runOnNodes(procedure, nodes, 'verify', { [name]: value })),
   });
 }
 

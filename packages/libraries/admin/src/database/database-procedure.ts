@@ -53,12 +53,12 @@ export class DatabaseProcedure {
   }
 
   /** Returns a state that satisfies the preconditions. @throws HoldfastError DATABASE_NOT_READY */
-  async require(check: Check): Promise<DatabaseState> {
+  async require(check: Check, { needsPrimary = true } = {}): Promise<DatabaseState> {
     const { state, missing } = await this.#poll(
       Math.min(PRECONDITION_TIMEOUT_MS, this.#options.waitMs),
       async (now) => {
         const until = await this.hold.heldByOtherUntil(now.information.configuration);
-        if (until === undefined) return now.obstacle ?? check(now);
+        if (until === undefined) return (needsPrimary ? now.obstacle : now.maintenanceProblem) ?? check(now);
         return `another db command is running; if it was killed, wait until ${until} or run: holdfast resource clear ${this.clone}`;
       },
     );

@@ -67,12 +67,18 @@ export class DatabaseState {
 
   /** The reason why no `db` command can act on the database; undefined if one can. */
   get obstacle(): string | undefined {
+    return (
+      this.maintenanceProblem ?? (this.primary === undefined ? 'the database has no primary' : undefined)
+    );
+  }
+
+  /** The reason why the cluster would not act on an instance; undefined if it manages all. */
+  get maintenanceProblem(): string | undefined {
     const resources = reportsOf(this.status, this.id);
     if (resources.some(({ managed, maintenance }) => !managed || maintenance))
       return 'the database is in maintenance mode or unmanaged';
     const unmanaged = resources.flatMap(instancesOf).find((each) => each.unmanaged || each.blocked);
-    if (unmanaged) return `the instance on ${unmanaged.node} is in maintenance mode or blocked`;
-    return this.primary === undefined ? 'the database has no primary' : undefined;
+    return unmanaged && `the instance on ${unmanaged.node} is in maintenance mode or blocked`;
   }
 
   /** The reason why the clients might not follow a new primary; undefined if the resources beside it are well. */

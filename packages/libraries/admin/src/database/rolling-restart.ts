@@ -1,4 +1,4 @@
-import { describeCost } from '@holdfast/replication';
+import { describeCost, REPLACED_PROGRAM } from '@holdfast/replication';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 import { restartPrimary, restartReplica } from './restart-instance.ts';
@@ -30,12 +30,14 @@ export async function planRestart(procedure: DatabaseProcedure): Promise<Restart
     ];
   // A candidate needs all of the primary's pending settings, or the switchover would lose them.
   const candidates = state.replicas.filter((each) =>
-    pendingRestart.every((setting) => state.reportOf(each)?.pendingRestart?.includes(setting)),
+    pendingRestart.every(
+      (setting) => setting === REPLACED_PROGRAM || state.reportOf(each)?.pendingRestart?.includes(setting),
+    ),
   );
   const plan =
     candidates.length === 0 && state.replicas.length > 0
       ? 'no replica has the same pending settings'
-      : await planSwitchover(procedure, state, candidates);
+      : await planSwitchover(procedure, state, candidates, { followsRestarts: true });
   if (typeof plan === 'string') return [...replicas, { kind: 'primary', node, reason: plan }];
   const reason = await lossInSwitchover(procedure, state, plan.to);
   if (reason !== undefined) return [...replicas, { kind: 'primary', node, reason }];
@@ -49,7 +51,13 @@ async function lossInSwitchover(
   successor: string,
 ): Promise<string | undefined> {
   const costs = await procedure.unacceptedCosts(state, { demotes: true, successor });
-  return costs.map(describeCost).join('; ') || undefined;
+  // `planSwitchover` has judged the successor's fitness, which its own restart may restore.
+  return (
+    costs
+      .filter(({ kind }) => kind !== 'unfit-primary')
+      .map(describeCost)
+      .join('; ') || undefined
+  );
 }
 
 export function describeStep(step: RestartStep): string {

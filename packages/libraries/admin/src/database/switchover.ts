@@ -11,6 +11,7 @@ import {
   dataLeftBehind,
   obstacleText,
   rehearse,
+  runsReplacedProgram,
 } from '@holdfast/replication';
 import type { Check, DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
@@ -26,11 +27,15 @@ export interface Switchover {
 /** Time for the agents to exchange their promotion scores after a promotion: several monitor intervals. */
 const SCORE_EXCHANGE_MS = 30_000;
 
-/** Chooses the best candidate that can become the primary. If none can, returns the reasons as a string. */
+/**
+ * Chooses the best candidate that can become the primary. If none can, returns the reasons as a string.
+ * @param followsRestarts the replicas are restarted first, and so will run their installed programs
+ */
 export async function planSwitchover(
   procedure: DatabaseProcedure,
   state: DatabaseState,
   candidates: readonly string[],
+  { followsRestarts = false } = {},
 ): Promise<Switchover | string> {
   const score = (node: string) => state.promotionScore(node);
   const lagMs = (node: string) => state.reportOf(node)?.lagMs ?? 0;
@@ -42,7 +47,7 @@ export async function planSwitchover(
     const unfit = score(node) > 0 ? undefined : `the replica on ${node} cannot be promoted yet`;
     const plan =
       state.replicaProblem(node) ??
-      obstacleTo(node, state) ??
+      obstacleTo(node, state, followsRestarts && runsReplacedProgram(state.reportOf(node) ?? {})) ??
       unfit ??
       (await predict(procedure, state, node));
     if (typeof plan !== 'string') return plan;
@@ -52,9 +57,10 @@ export async function planSwitchover(
 }
 
 /** A demotion waits for the replicas, so what only prevents a failover does not count. */
-function obstacleTo(target: string, { reports }: DatabaseState): string | undefined {
+function obstacleTo(target: string, { reports }: DatabaseState, mayBeUnfit: boolean): string | undefined {
+  const own = mayBeUnfit ? ['promotion'] : ['promotion', 'service'];
   const found = rehearse(reports).obstacles.find(
-    ({ prevents, node }) => prevents === 'switchover' || (prevents === 'promotion' && node === target),
+    ({ prevents, node }) => prevents === 'switchover' || (own.includes(prevents) && node === target),
   );
   return found && `on ${found.node}, ${obstacleText(found)}`;
 }

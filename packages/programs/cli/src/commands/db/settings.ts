@@ -1,4 +1,4 @@
-import { changeShared, parametersOf, pendingSettings, requireShared } from '@holdfast/admin';
+import { changeShared, parametersOf, pendingSettings, repairSettings, requireShared } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { formatSharedSettings, parseSharedSetting, sharedSettingsIn } from '@holdfast/replication';
 import { Flags } from '@oclif/core';
@@ -35,19 +35,21 @@ export class DbSettings extends DatabaseCommand {
     let settings = new Map<string, string>();
     let pendingRestart: string[] | undefined;
     await this.withDatabase(flags, { name: 'the change of the settings', id: args.id }, async (procedure) => {
-      const state = await requireShared(procedure);
+      const state = await requireShared(procedure, { needsPrimary: false });
       settings = sharedSettingsIn(parametersOf(state.information, state.id)('settings') ?? '');
       if (set.length + reset.length === 0)
         return this.printLines(...[...settings].map((each) => formatSharedSettings([each])));
       for (const name of reset)
         if (!settings.delete(name.toLowerCase())) throw procedure.refusal(`${name} is not a shared setting`);
       for (const [name, value] of given) settings.set(name, value);
-      const { nodes } = await changeShared(procedure, state, {
-        name: 'settings',
-        value: formatSharedSettings(settings),
-        dryRun,
-      });
+      const change = { name: 'settings', value: formatSharedSettings(settings), dryRun } as const;
+      const { nodes } = state.primary === undefined ? {} : await changeShared(procedure, state, change);
+      if (!nodes) await repairSettings(procedure, state, change);
       if (dryRun) return this.printLines('the change is valid; nothing was applied');
+      if (!nodes)
+        return this.printLines(
+          'saved; the database has no primary, and its failed instances are started again',
+        );
       this.printLines(`reloaded on ${nodes.join(', ')}`);
       pendingRestart = await pendingSettings(procedure);
       if (pendingRestart.length > 0)

@@ -1,0 +1,162 @@
+import type { Lack } from '../../shared/database/lacks.ts';
+import type { Context } from './parameters.ts';
+import { monitorQuery, queryDatabase, serverErrorIn } from './server-status.ts';
+import { text } from './sql-quoting.ts';
+
+/** Besides those that have failed, a round opens this many databases, so that its cost does not grow with theirs. */
+const DATABASES_PER_ROUND = 10;
+/** Neither the databases nor the libraries of a round begin after this time. */
+const STAGE_MS = 1500;
+const QUERY_MS = 2000;
+/** Stands for the database of the libraries that the server itself needs. */
+const SERVER = '0';
+/**
+ * These SQLSTATEs say nothing of the host: a lost or refused connection, a database that has just been dropped, a
+ * conflict with the replay, a shortage, a lock, a timeout or a shutdown (manual, "PostgreSQL Error Codes").
+ */
+const INCONCLUSIVE = /^(08|28|3D|40|53|55|57)/;
+
+/** A session in a template would hold up CREATE DATABASE. The limit -2 marks a database that is half dropped. */
+const DATABASES = `select coalesce(json_agg(json_build_object('id', oid::text, 'name', datname,
+    'isFirstOfLocale', place = 1) order by oid), '[]')
+  from (select oid, datname, row_number() over (partition by datcollate, datctype, encoding order by oid) as place
+    from pg_database where datallowconn and not datistemplate and datconnlimit <> -2) each`;
+/** Names the libraries of the functions, as pg_upgrade does, and compares two strings in each used collation. */
+const NEEDS = `select json_build_object(
+  'libraries', array(select distinct probin from pg_proc where oid >= 16384 and probin is not null
+    and prolang = (select oid from pg_language where lanname = 'c')),
+  'collations', (select count(query_to_xml(format('select ''a'' < ''b'' collate %I.%I', nspname, collname), false, true, ''))
+    from pg_collation c join pg_namespace n on n.oid = collnamespace
+    where c.oid in (select refobjid from pg_depend where refclassid = 'pg_collation'::regclass)))`;
+
+/** What the last session in a database has found. */
+interface Visit {
+  /** The number of its round. */
+  readonly round: number;
+  readonly libraries: readonly string[];
+  /** Why the database cannot be used. */
+  readonly problem?: string;
+}
+
+/** What the rounds so far have found. */
+export interface CatalogNeeds {
+  readonly round: number;
+  /** By the OID of the database. */
+  readonly visits: Readonly<Record<string, Visit>>;
+  /** The error of each library that does not load. */
+  readonly unloadable: Readonly<Record<string, string>>;
+}
+
+interface Database {
+  readonly id: string;
+  readonly name: string;
+  readonly isFirstOfLocale: boolean;
+}
+
+/**
+ * Opens the databases whose turn it is, and loads the libraries that any database is known to need. @throws AgentError
+ * @param suspected the keys of the lacks that any instance has published
+ */
+export async function examineCatalog(
+  context: Context,
+  last: CatalogNeeds | undefined,
+  { isStandby, suspected }: { readonly isStandby: boolean; readonly suspected: readonly string[] },
+): Promise<CatalogNeeds> {
+  const round = (last?.round ?? 0) + 1;
+  const databases = JSON.parse(await monitorQuery(context, DATABASES)) as Database[];
+  const own = ['$libdir/plpgsql', ...(isStandby ? ['$libdir/libpqwalreceiver'] : [])];
+  const visits: Record<string, Visit> = { [SERVER]: { round, libraries: own } };
+  for (const { id } of databases) if (last?.visits[id]) visits[id] = last.visits[id];
+  const oldestFirst = databases.toSorted((a, b) => (visits[a.id]?.round ?? 0) - (visits[b.id]?.round ?? 0));
+  const urgent = oldestFirst.filter(
+    ({ id, isFirstOfLocale }) =>
+      isFirstOfLocale ||
+      visits[id]?.problem !== undefined ||
+      suspected.some((key) => key.split(' ')[0] === id),
+  );
+  const due = new Set([
+    ...urgent.slice(0, DATABASES_PER_ROUND),
+    ...oldestFirst.slice(0, DATABASES_PER_ROUND),
+  ]);
+  const endMs = performance.now() + STAGE_MS;
+  for (const database of due)
+    if (performance.now() < endMs)
+      visits[database.id] = {
+        libraries: [],
+        ...((await visit(context, database)) ?? visits[database.id]),
+        round,
+      };
+  const libraries = [...new Set(Object.values(visits).flatMap((each) => each.libraries))];
+  return { round, visits, unloadable: await findUnloadable(context, libraries, last?.unloadable ?? {}) };
+}
+
+/** @param isReplaced whether the server's program has been replaced, which explains a library that does not load */
+export function catalogLacks({ visits, unloadable }: CatalogNeeds, isReplaced: boolean): Lack[] {
+  const ofLibrary = (id: string, library: string): Lack => ({
+    key: `${id} ${library}`,
+    ...(isReplaced
+      ? {
+          reason: `its programs have been replaced, and ${library} does not load: run holdfast db restart`,
+          isCertain: true,
+        }
+      : {
+          reason: `${library} does not load (${unloadable[library]}): install the same packages on all nodes`,
+        }),
+  });
+  return Object.entries(visits).flatMap(([id, { libraries, problem }]) => [
+    ...(problem === undefined ? [] : [{ key: id, reason: problem }]),
+    ...libraries.filter((each) => Object.hasOwn(unloadable, each)).map((each) => ofLibrary(id, each)),
+  ]);
+}
+
+/** Returns undefined if the attempt has shown nothing. */
+async function visit(context: Context, { name }: Database): Promise<Omit<Visit, 'round'> | undefined> {
+  try {
+    const { libraries } = JSON.parse(await queryDatabase(context, name, NEEDS, QUERY_MS)) as Pick<
+      Visit,
+      'libraries'
+    >;
+    return { libraries };
+  } catch (error) {
+    const cause = await conclusiveError(context, error);
+    if (cause === undefined) return undefined;
+    return {
+      libraries: [],
+      problem: `the database ${name} cannot be used (${cause}): install what it needs, and restart the server`,
+    };
+  }
+}
+
+/** One session usually loads all libraries. After an error, each gets its own, because two may exclude each other. */
+async function findUnloadable(
+  context: Context,
+  libraries: readonly string[],
+  last: CatalogNeeds['unloadable'],
+): Promise<Record<string, string>> {
+  const load = (names: readonly string[]) =>
+    queryDatabase(context, 'postgres', names.map((each) => `load ${text(each)}`).join('; '), QUERY_MS);
+  const hasFailed = (library: string) => Object.hasOwn(last, library);
+  const sound = libraries.filter((each) => !hasFailed(each));
+  const doubtful = await load(sound).then(
+    () => libraries.filter(hasFailed),
+    () => [...sound, ...libraries.filter(hasFailed)],
+  );
+  const found = new Map(Object.entries(last).filter(([library]) => libraries.includes(library)));
+  const endMs = performance.now() + STAGE_MS;
+  for (const library of doubtful) {
+    if (performance.now() > endMs) break;
+    try {
+      await load([library]);
+      found.delete(library);
+    } catch (error) {
+      const cause = await conclusiveError(context, error);
+      if (cause !== undefined) found.set(library, cause);
+    }
+  }
+  return Object.fromEntries(found);
+}
+
+async function conclusiveError(context: Context, error: unknown): Promise<string | undefined> {
+  const answer = await serverErrorIn(context, error);
+  return answer && !INCONCLUSIVE.test(answer.sqlState) ? answer.message : undefined;
+}
