@@ -20,7 +20,7 @@ export interface Exhaustion {
   readonly nodes: readonly string[];
   /** The nodes on which it last failed well before its newest streak began. Its group may have to move there. */
   readonly earlier: readonly string[];
-  /** The nodes on which it has failed, and where its start may move or restart the resources that it runs with. */
+  /** The other nodes on which it has failed. It can start there only if the resources that it runs with move too. */
   readonly elsewhere?: readonly string[];
 }
 
@@ -51,7 +51,7 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
     }));
     if (!instance.unique) {
       const failed = bans.filter((each) => isBarredInstance(state, instance, each)).map(({ node }) => node);
-      if (failed.length > 0) found[resource] = { nodes: failed, earlier: [], elsewhere: failed };
+      if (failed.length > 0) found[resource] = { nodes: failed, earlier: [] };
       continue;
     }
     const eligible = eligibleAmong(bans, supportingMembers(state.input.configuration, id).length > 0);

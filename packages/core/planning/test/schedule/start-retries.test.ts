@@ -182,21 +182,6 @@ colocation c -inf: db web`,
     expect(world.status().failures.filter(({ retryInMs }) => retryInMs !== undefined)).toEqual([]);
   });
 
-  test('of an instance restarts a clone without interleave in the end', () => {
-    const world = new CrmCluster(DEFAULTS);
-    world.faults.set('n3 start db', 1);
-    world.load(
-      `${service('db')}\nclone dbs db\n${service('web')}\nclone webs web meta interleave=false
-colocation c inf: webs dbs\norder o Mandatory: dbs webs`,
-      5000,
-    );
-    world.faults.clear();
-    world.run(40_000);
-    expect(world.where('db')).toEqual(['n1', 'n2']);
-    world.run(35_000);
-    expect([world.where('db'), world.where('web')]).toEqual([NAMES, NAMES]);
-  });
-
   test('also applies to an instance of a unique clone', () => {
     const world = new CrmCluster(DEFAULTS);
     for (const name of NAMES) world.faults.set(`${name} start web:0`, 1);
