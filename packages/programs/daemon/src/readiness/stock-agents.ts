@@ -18,9 +18,20 @@ interface StockServer {
 
 const PREFIX = 'ocf:heartbeat:';
 
+/**
+ * Runs a command whose changes to /run are discarded, if the host allows that. The test of nginx creates an empty PID
+ * file there, and deleting that afterwards could hit the file of a server that is just starting.
+ */
+const PRIVATE_RUN = `overlay='cd /run && mount -t tmpfs tmpfs /run && mkdir /run/upper /run/work &&
+  mount -t overlay overlay -o lowerdir=.,upperdir=/run/upper,workdir=/run/work /run && cd / && exec "$@"'
+privately() {
+  unshare --mount sh -c "$overlay" sh true 2> /dev/null && exec unshare --mount sh -c "$overlay" sh "$@"
+  exec "$@"
+}`;
 /** Like the agents, these scripts fall back on the usual places, and split the options into words. */
-const NGINX = `for program in "$1" /usr/sbin/nginx /usr/local/sbin/nginx; do
-  [ -f "$program" ] && [ -x "$program" ] && exec "$program" $2 -t -q \${3:+-c "$3"}
+const NGINX = `${PRIVATE_RUN}
+for program in "$1" /usr/sbin/nginx /usr/local/sbin/nginx; do
+  [ -f "$program" ] && [ -x "$program" ] && privately "$program" $2 -t -q \${3:+-c "$3"}
 done
 echo "the program \${1:-/usr/sbin/nginx} does not exist"; exit 1`;
 const APACHE = `for file in $4; do [ ! -r "$file" ] || . "$file"; done
