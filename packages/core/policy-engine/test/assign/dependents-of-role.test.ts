@@ -1,6 +1,6 @@
 import type { ClusterInformation, Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { computeTransition, isProvisional } from '../../src/index.ts';
+import { computeTransition, isProvisional, Role } from '../../src/index.ts';
 import { clone } from '../collective-resources.ts';
 import { colocation, location } from '../constraints.ts';
 import { allStopped, attributes, cluster, primitive, up } from '../small-cluster.ts';
@@ -79,4 +79,28 @@ test('a plan that starts an instance and promotes none is provisional', () => {
     return isProvisional(computeTransition(cluster({ nodes: [{ name: 'n1', histories }], resources })).state);
   };
   expect([isProvisionalWith(allStopped('db')), isProvisionalWith(up('db'))]).toEqual([true, false]);
+});
+
+test('a service beside another clone does not draw the primary, unless the input is a plain CIB', () => {
+  const histories = allStopped('db', 'proxy', 'vip');
+  const input = cluster({
+    nodes: [
+      { name: 'n1', histories: { ...histories, ...up('db') }, attributes: { 'master-db': '20' } },
+      { name: 'n2', histories: { ...histories, ...up('db') }, attributes: { 'master-db': '10' } },
+    ],
+    resources: [
+      clone('dbs', primitive('db'), { promotable: 'true' }),
+      clone('proxies', primitive('proxy')),
+      primitive('vip'),
+    ],
+    constraints: [
+      colocation('proxies', 'dbs', 'INFINITY'),
+      colocation('vip', 'proxies', 'INFINITY'),
+      location('vip', 'n2', '100'),
+    ],
+  });
+  const primaryIn = (each: ClusterInformation) =>
+    computeTransition(each).state.allResources.find(({ nextRole }) => nextRole === Role.promoted)?.assignedTo
+      ?.name;
+  expect([primaryIn({ ...input, avoidsNeedlessStops: true }), primaryIn(input)]).toEqual(['n1', 'n2']);
 });
