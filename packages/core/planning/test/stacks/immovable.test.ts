@@ -293,3 +293,21 @@ ${cloned('web')}\norder later Mandatory: db webs`);
   expect(['disk', 'fs', 'db'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n1']]);
   expect(cluster.takeInterruptions()).not.toContain('n1 stop db');
 });
+
+test('the last member of a group keeps running while a broken agent blocks the recovery of the first', () => {
+  const members = ['disk', 'fs', 'db', 'web'].map((id) => monitored(id)).join('\n');
+  const cluster = withBroken(
+    `${members}\ngroup shop disk fs db\nlocation only shop rule -inf: #uname ne n1\ncolocation with inf: web shop`,
+    'n1 fs',
+  );
+  standby(cluster, 'n1');
+  cluster.crash('n1', 'disk');
+  cluster.run(8000);
+  expect([cluster.where('db'), cluster.where('web')]).toEqual([['n1'], ['n1']]);
+  expect(cluster.resource('disk')?.reason).toContain('fs depends on it');
+  standby(cluster, 'n1', 'off');
+  expect(cluster.takeInterruptions()).toEqual([]);
+  cluster.brokenAgents.clear();
+  cluster.run(8000);
+  expect(['disk', 'db', 'web'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n1']]);
+});

@@ -2,6 +2,7 @@ import { INFINITY_SCORE } from '@holdfast/model';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
+import { Role } from '../state/role.ts';
 import { agentChanged } from '../steps/agent-changed.ts';
 import { adjustScore } from '../steps/locations.ts';
 import { DESCRIBED_SOURCE, keepInPlace, leaveUnplaced } from '../steps/obstacles.ts';
@@ -36,6 +37,7 @@ export function applyObstacles(state: ClusterState, dependencies: Dependencies):
   for (const [instance, reason] of dependentsOfEvicted(dependencies)) leaveUnplaced(state, instance, reason);
   for (const [service, stay] of staying) pin(service, stay);
   for (const [{ instance }, reason] of anchored) if (instance.failed) instance.neededBy ??= reason;
+  for (const service of jammed) keepUnrecoverable(service);
   if (jammed.size > 0) avoidJammedInstances(dependencies, jammed);
   followFixedPartners(state);
 }
@@ -59,6 +61,21 @@ function pin(service: Service, { reason, isUnderPressure }: Stay): void {
   instance.pin = { node, reason, ...instance.pin, holdsRole: isRole || instance.pin?.holdsRole === true };
   // A pin resists moves and restarts. These stops bring further actions with them, so the instance is left alone.
   if (!isUnderPressure && !hasChangedAgent(instance, node)) return;
+  keepInPlace(instance, reason);
+  instance.isKept = true;
+}
+
+/**
+ * Leaves a failed member of a group alone if a later member has a broken agent. Its recovery could only stop the members
+ * beyond that one, although other services were placed beside them.
+ */
+function keepUnrecoverable({ instance }: Service): void {
+  const { neededBy: reason, runningOn, role, managed, parent } = instance;
+  const node = runningOn.find(({ online, unclean }) => online && !unclean);
+  // A failed primary can still be demoted, so that another instance takes its role.
+  if (reason === undefined || node === undefined || role === Role.promoted || !managed) return;
+  if (!parent?.isGroup || !parent.children.some(({ hasBrokenAgent }) => hasBrokenAgent)) return;
+  instance.pin = { node, reason, holdsRole: false };
   keepInPlace(instance, reason);
   instance.isKept = true;
 }
