@@ -9,7 +9,7 @@ import { anyAvailable, isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
 import { colocationKeyFor } from './colocation-nodes.ts';
 import { isDrawnInVain } from './provider-room.ts';
-import { protectsProviders } from './utilization.ts';
+import { hasRoomFor, protectsProviders } from './utilization.ts';
 
 /*
  * Adds the node preferences of dependents to the scores of their colocation primary.
@@ -164,9 +164,10 @@ function mergeNext(state: ClusterState, merge: Merge, colocation: Colocation): N
 function addMatching(state: ClusterState, merge: Merge, work: NodeTable): void {
   const { source, target, colocation, factor, options } = merge;
   const best = bestScoreLookup(state, source, target, colocation);
+  const needsRoom = drawsThroughRival(state, merge);
   for (const node of state.nodes) {
     const { index } = node;
-    if (!work.has(index)) continue;
+    if (!work.has(index) || (needsRoom && !hasRoomFor(state, node, [target, source]))) continue;
     const score = best(node);
     if (factor < 0 && score < 0 && !mayCountDoubleNegative(state, colocation, score)) continue;
     const before = work.score(index);
@@ -179,6 +180,15 @@ function addMatching(state: ClusterState, merge: Merge, work: NodeTable): void {
     }
     work.scores[index] = after;
   }
+}
+
+/**
+ * Returns whether the source draws the target only because both avoid a third resource. On a node without room for
+ * both, the target would merely displace the source.
+ */
+function drawsThroughRival(state: ClusterState, { source, target, colocation, factor }: Merge): boolean {
+  if (factor <= 0 || colocation === undefined || colocation.score > 0) return false;
+  return protectsProviders(state) && !source.top(true).isCollective && !target.top(true).isCollective;
 }
 
 /** Returns the product rounded half away from zero. The result is 0 only if an operand is 0. */

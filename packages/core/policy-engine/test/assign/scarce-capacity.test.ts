@@ -159,3 +159,29 @@ test('a service does not leave the only node of an anti-colocated resource that 
   });
   expect(assignments({ ...input, avoidsNeedlessStops: true }, 'db', 'app')).toEqual(['n1', 'n2']);
 });
+
+describe('two services that avoid the same third one', () => {
+  const withRoomOnN1 = (cpu: string) =>
+    cluster({
+      options,
+      nodes: [
+        { name: 'n1', utilization: { cpu }, histories: { ...up('mail'), ...allStopped('db', 'batch') } },
+        { name: 'n2', utilization: { cpu: '1' }, histories: { ...up('db'), ...allStopped('mail', 'batch') } },
+        { name: 'n3', utilization: { cpu: '1' }, histories: { ...up('batch'), ...allStopped('mail', 'db') } },
+      ],
+      resources: [sized('db', '10'), sized('batch'), sized('mail')],
+      constraints: [
+        colocation('batch', 'db', '-INFINITY'),
+        colocation('mail', 'batch', '-INFINITY'),
+        location('db', 'n2', '10'),
+        location('mail', 'n1', '100'),
+      ],
+    });
+
+  test.each([
+    ['do not swap their nodes if neither has room for both', '1', ['n2', 'n1']],
+    ['come together where there is room, as in Pacemaker', '2', ['n1', 'n1']],
+  ])('%s', (_, cpu, expected) => {
+    expect(assignments({ ...withRoomOnN1(cpu), avoidsNeedlessStops: true }, 'db', 'mail')).toEqual(expected);
+  });
+});
