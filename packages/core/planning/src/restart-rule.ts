@@ -27,10 +27,13 @@ interface Backoff {
   readonly longestMs: number;
 }
 
-const RESTART: Backoff = { free: 3, firstMs: 1000, longestMs: 60_000 };
+/** A service must run within two minutes after the cause of its failures has passed (L12). */
+const LONGEST_WAIT_MS = 60_000;
+const RESTART: Backoff = { free: 3, firstMs: 1000, longestMs: LONGEST_WAIT_MS };
 /** With `guarantee=availability`, the usual cause is a link that returns within seconds. */
 const RETRY_FOR_AVAILABILITY: Backoff = { free: 0, firstMs: 1000, longestMs: 30_000 };
-const LONGEST_RETRY_MS = 15 * 60_000;
+/** How long a failed start counts against an instance that has not been retried since. */
+const FAILED_START_MS = 30 * 60_000;
 /** A clock that is further ahead than this is wrong, and must not prolong a wait. Milliseconds. */
 const MAX_SKEW_MS = 5000;
 
@@ -64,7 +67,7 @@ function retryBackoff(facts: ConfigurationFacts, instance: string): Backoff | un
   const written = facts.resolved.meta(ownershipSubject(instance).resource).get('start-retry-interval');
   const firstMs = parseDurationMs(written ?? '');
   if (firstMs !== 0 && facts.prefersAvailability(instance)) return RETRY_FOR_AVAILABILITY;
-  return firstMs ? { free: 0, firstMs, longestMs: Math.max(LONGEST_RETRY_MS, firstMs) } : undefined;
+  return firstMs ? { free: 0, firstMs, longestMs: Math.max(LONGEST_WAIT_MS, firstMs) } : undefined;
 }
 
 const STREAK = /^last-failure-(.+)#streak_0$/;
@@ -107,7 +110,7 @@ function streaksIn(attributes: Readonly<Record<string, string>>): Map<string, St
 export function failedStarts(attributes: Readonly<Record<string, string>>, wallMs: number): string[] {
   return [...streaksIn(attributes)].flatMap(([instance, { retries, lastMs }]) => {
     const hasFailed = retries > 0 || `fail-count-${instance}#start_0` in attributes;
-    return hasFailed && wallMs < lastMs + 2 * LONGEST_RETRY_MS ? instance : [];
+    return hasFailed && wallMs < lastMs + FAILED_START_MS ? instance : [];
   });
 }
 

@@ -57,6 +57,14 @@ describe('a resource that has failed on every node', () => {
     expect(world.run(81_000, () => world.where('web').length === 1)).toBe(true);
   });
 
+  test('runs within a minute after the end of a long fault', () => {
+    const world = cluster({ 'start-retry-interval': '10s' });
+    breakEverywhere(world);
+    world.run(320_000);
+    world.faults.clear();
+    expect(world.run(61_000, () => world.where('web').length === 1)).toBe(true);
+  });
+
   test('waits for an operator if start-retry-interval is not set', () => {
     const world = cluster({});
     breakEverywhere(world);
@@ -162,7 +170,7 @@ location l mail rule -inf: #uname ne n1`);
     world.run(200_000);
     const rounds = starts(world).filter((atMs, at, all) => at === 0 || atMs - (all[at - 1] ?? 0) > 5000);
     const waits = rounds.slice(1).map((atMs, at) => Math.round((atMs - (rounds[at] ?? 0)) / 1000));
-    expect(waits).toEqual([10, 20, 40, 80]);
+    expect(waits).toEqual([10, 20, 40, 60, 60]);
   });
 
   test('is skipped if it would displace a healthy resource, and the status reports that', () => {

@@ -148,7 +148,7 @@ expires with it, so the resource may move back.`,
   'start-retry-interval': {
     byDefault: '`0` (never)',
     meaning: `How long the cluster waits before it [tries again](failure-handling.md#failed-starts) to start a resource that has
-failed on every node. The wait doubles after each attempt, up to 15 minutes. \`holdfast cluster init\` sets the value \`10s\` in
+failed on every node. The wait doubles after each attempt, up to a minute. \`holdfast cluster init\` sets the value \`10s\` in
 \`rsc_defaults\`. A resource with \`guarantee=availability\` is retried after 1 to 30 seconds, unless the value is written as
 \`0\`. Pacemaker has no such attribute.`,
     example: `${WEB} meta start-retry-interval=30s`,
