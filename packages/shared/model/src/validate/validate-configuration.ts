@@ -9,6 +9,7 @@ import { LIMITS } from '../limits.ts';
 import { matchNodeName } from '../values/node-name.ts';
 import { checkEntity } from './check-entity.ts';
 import { EMPTY_INDEX, updateIndex } from './configuration-index.ts';
+import { findCloneRestarts } from './find-clone-restarts.ts';
 import { findGuaranteeErrors } from './find-guarantee-errors.ts';
 import { findHiddenCharacters } from './find-hidden-characters.ts';
 import { findIneffectiveSettings } from './find-ineffective-settings.ts';
@@ -55,6 +56,7 @@ export function validateConfiguration(
     ...fencingWarnings(configuration),
     ...findRedisRisks(configuration),
     ...findPrimaryPulls(configuration),
+    ...findCloneRestarts(configuration),
     ...findSharedAddresses(configuration),
     ...sharedDataWarnings(configuration, options.nodes),
     ...findProposalErrors(entities),
