@@ -36,8 +36,14 @@ import type { CommandOutcome, ReplicatedCommand } from '@holdfast/protocol/log';
 import type { FirstRecord } from '../first-record.ts';
 import type { Outbox } from '../outbox.ts';
 import { consensusOptions } from '../timing.ts';
-import { type Decided, isDeferrable, ProposalQueue } from './proposal-queue.ts';
+import { type Decided, isDeferrable, type Proposal, ProposalQueue } from './proposal-queue.ts';
 import { putSnapshot, readConsensus, snapshotRecords, VOTE_KEY } from './stored-consensus.ts';
+
+/**
+ * How long a refusal of the leader's log is held back. Its cause lasts for some time, as a transfer of the leadership
+ * does, and most parts propose again as soon as they learn of it.
+ */
+const REFUSAL_DELAY_MS = 20;
 
 /**
  * A snapshot is taken once the entries applied since the last one exceed both this size and that of the state, or there
@@ -91,6 +97,8 @@ export class Replica {
   readonly #options: ReplicaOptions;
   readonly #proposals = new ProposalQueue();
   readonly #pending = new Map<number, Pending>();
+  #refused: Proposal[] = [];
+  #refusalDueMs = Number.POSITIVE_INFINITY;
   readonly #reads = new Map<number, (index: number | undefined) => void>();
   readonly #committed = new ApplyQueue(this.state);
   /** Reads whose read index is confirmed but not applied yet. */
@@ -140,7 +148,12 @@ export class Replica {
 
   /** Returns when batched proposals must be proposed, or the next slice is due. */
   nextDeadlineMs(): number {
-    return Math.min(this.#proposals.nextDeadlineMs(), this.#sliceDueMs, this.#commitDueMs);
+    return Math.min(
+      this.#proposals.nextDeadlineMs(),
+      this.#sliceDueMs,
+      this.#commitDueMs,
+      this.#refusalDueMs,
+    );
   }
 
   /** Whether committed entries are not applied yet. Components that act on the state must then wait. */
@@ -162,6 +175,7 @@ export class Replica {
       this.#commitDueMs = Number.POSITIVE_INFINITY;
       this.consensus.persistCommitIndex();
     }
+    if (nowMs >= this.#refusalDueMs) this.#reportRefusals();
     if (nowMs < this.#sliceDueMs) return;
     this.#committed.prepare();
     this.#sliceDueMs = nowMs;
@@ -237,6 +251,14 @@ export class Replica {
     this.#pending.clear();
     for (const { decided } of proposals) decided?.(null);
     for (const { decided } of pending) decided(null);
+    this.#reportRefusals();
+  }
+
+  #reportRefusals(): void {
+    const refused = this.#refused;
+    this.#refused = [];
+    this.#refusalDueMs = Number.POSITIVE_INFINITY;
+    for (const { decided } of refused) decided?.(null);
   }
 
   #submit(nowMs: number): void {
@@ -246,16 +268,20 @@ export class Replica {
       bytes: commandText(commands).length,
     }));
     const answer = this.consensus.propose(payloads, nowMs);
+    if (!answer.ok) {
+      this.#refused.push(...proposals);
+      this.#refusalDueMs = Math.min(this.#refusalDueMs, nowMs + REFUSAL_DELAY_MS);
+      if (answer.reason === 'not-leader') this.#reportRefusals();
+      return;
+    }
     proposals.forEach((proposal, at) => {
       const { decided } = proposal;
-      if (!answer.ok) {
-        decided?.(null);
-        return;
-      }
       const index = answer.firstIndex + at;
       this.#proposals.placed(proposal, index);
       if (decided) this.#pending.set(index, { term: answer.term, decided });
     });
+    // A refusal is reported before the outcome of any later proposal.
+    this.#reportRefusals();
   }
 
   #applyCommitted(): boolean {

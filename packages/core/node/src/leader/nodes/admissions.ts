@@ -277,14 +277,8 @@ export class Admissions {
   #commit(name: string, commands: readonly ReplicatedCommand[], done: () => void): void {
     this.#busy.propose([name], commands, (outcomes) => {
       this.#reports.admitting.delete(name);
-      const { timers, timing, dirtyFlags } = this.#context;
-      // The log refuses entries during a transfer of the leadership, so a repetition at once would be refused too.
-      if (outcomes === null) {
-        timers.after('admission', timing.repeatMs);
-        return;
-      }
-      done();
-      dirtyFlags.dirty = true;
+      if (outcomes !== null) done();
+      this.#context.dirtyFlags.dirty = true;
     });
   }
 }
