@@ -311,3 +311,12 @@ test('the last member of a group keeps running while a broken agent blocks the r
   cluster.run(8000);
   expect(['disk', 'db', 'web'].map((id) => cluster.where(id))).toEqual([['n1'], ['n1'], ['n1']]);
 });
+
+test('a cloned group starts although it has gained a first member while another node is in maintenance', () => {
+  const cluster = new StackCluster(`${monitored('web')}\ngroup copy web\nclone webs copy`, ['n1', 'n2']);
+  standby(cluster, 'n1');
+  cluster.load('node n2 attributes maintenance=on', 2000);
+  cluster.load(`${monitored('fs')}\ngroup copy fs web`, 2000);
+  standby(cluster, 'n1', 'off');
+  expect([cluster.where('fs'), cluster.where('web')]).toEqual([['n1'], ['n1', 'n2']]);
+});

@@ -181,6 +181,8 @@ function canTake(
   const { allowed } = collective;
   if (instance.removed || !isAvailable(node)) return false;
   if (!allowed.has(node.index) || allowed.score(node.index) < 0) return false;
+  // The stopped members of a group would take this node's slot, and could not start apart from the others.
+  if (instance.isCollocated && stuck.includes(instance) && !instance.runningOn.includes(node)) return false;
   const staying = stuck.filter(
     (other) => other !== instance && !other.assigned && other.runningOn.includes(node),
   );
