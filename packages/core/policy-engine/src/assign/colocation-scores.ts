@@ -43,6 +43,31 @@ export interface MergeOptions {
   readonly nonNegative?: boolean;
   /** Whether to discard the merge if it leaves no available node. */
   readonly active?: boolean;
+  /** Whether to leave out the finite scores. */
+  readonly bansOnly?: boolean;
+}
+
+/**
+ * Adds the preferences of the mandatory dependents to a primitive's scores. In Pacemaker, a preference that makes a
+ * score negative rules the node out, even if a later dependent can run nowhere else. The bans then go first.
+ */
+export function addMandatoryScores(
+  state: ClusterState,
+  colocations: readonly Colocation[],
+  target: ResourceInstance,
+): void {
+  const { allowed } = target;
+  const before = state.avoidsNeedlessStops && colocations.length > 0 ? allowed.copy() : undefined;
+  for (const colocation of colocations) addDependentScores(state, colocation, target);
+  const isOutweighed = ({ index }: NodeInstance) =>
+    before?.has(index) &&
+    before.score(index) >= 0 &&
+    allowed.score(index) < 0 &&
+    allowed.score(index) > -INFINITY_SCORE;
+  if (before === undefined || !state.nodes.some(isOutweighed)) return;
+  allowed.assign(before);
+  for (const colocation of colocations) addDependentScores(state, colocation, target, { bansOnly: true });
+  for (const colocation of colocations) addDependentScores(state, colocation, target);
 }
 
 /** Adds the preferences of a colocation's dependent to a resource's scores. */
@@ -50,10 +75,11 @@ export function addDependentScores(
   state: ClusterState,
   colocation: Colocation,
   target: ResourceInstance,
+  { bansOnly = false }: Pick<MergeOptions, 'bansOnly'> = {},
 ): void {
   if (!hasInfluence(colocation)) return;
   // One dependent that avoids a node must not ban the whole clone from it.
-  const options = target.isClone ? { active: true, nonNegative: true } : { active: true };
+  const options = { active: true, nonNegative: target.isClone, bansOnly };
   const merged = mergeScores(state, {
     source: colocation.dependent,
     target,
@@ -173,6 +199,7 @@ function addMatching(state: ClusterState, merge: Merge, work: NodeTable): void {
     const before = work.score(index);
     if (before === UNUSABLE) continue;
     const delta = scaled(factor, score);
+    if (options.bansOnly && delta > -INFINITY_SCORE) continue;
     const after = saturate(before, delta);
     if (options.nonNegative && after < 0) {
       if (before > 0) work.scores[index] = UNUSABLE;

@@ -9,7 +9,7 @@ import { anyAvailable, effectiveBaseScore, isAvailable } from '../steps/node-ava
 import { setNextRole } from '../steps/set-next-role.ts';
 import { applyColocation } from './colocation.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
-import { addDependentScores } from './colocation-scores.ts';
+import { addDependentScores, addMandatoryScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
 import { type Assign, assignTo, recordScores, recordUtilization } from './node-assignment.ts';
 import { banWithoutProvider } from './provider-room.ts';
@@ -69,9 +69,9 @@ function applyColocations(state: ClusterState, assign: Assign, resource: Resourc
     for (const colocation of own) {
       if (isMandatory(colocation) === mandatory) applyAsDependent(state, assign, colocation, resource);
     }
-    for (const colocation of others) {
-      if (isMandatory(colocation) === mandatory) addDependentScores(state, colocation, resource);
-    }
+    const dependents = others.filter((colocation) => isMandatory(colocation) === mandatory);
+    if (mandatory) addMandatoryScores(state, dependents, resource);
+    else for (const colocation of dependents) addDependentScores(state, colocation, resource);
   }
 }
 

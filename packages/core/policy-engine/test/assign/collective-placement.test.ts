@@ -199,7 +199,7 @@ test('does not promote a group instance that has an unmanaged member on another 
     { name: 'n2', histories: { s: stopped('s'), t: stopped('t') } },
   ];
   const { decisions } = computeTransition(cluster({ nodes, resources: [c] }));
-  expect(decisions.map(({ verb, subject }) => `${verb} ${subject}`)).toEqual(['Start s:0']);
+  expect(decisions.map(({ verb, subject }) => `${verb} ${subject}`)).toEqual(['Start s:1']);
 });
 
 test('a bundle considers all its dependents by default, and only the first in Pacemaker mode', () => {
