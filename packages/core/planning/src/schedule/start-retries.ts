@@ -30,6 +30,8 @@ interface RetrySimulation {
   readonly nodes: string[];
   /** Whether the start may move other resources, because the candidates have not been tried in this outage. */
   readonly isFailover: boolean;
+  /** What the cluster interrupts in any case. While that is unknown, the input is being computed without a retry. */
+  unavoidable: ReadonlySet<string> | undefined;
   readonly harmless: string[];
   readonly disrupted: Set<string>;
   token: number;
@@ -49,6 +51,8 @@ export interface RetryPlanner {
   /** Starts a policy engine run whose transition is not executed, and returns its token. */
   compute(input: ClusterInformation): number;
   clearFailures(resource: string, node: string): void;
+  /** Returns whether a running transition has an action of a primitive or of one of its instances. */
+  isBusyWith(resource: string): boolean;
   readonly reports: ReportRegistry;
   readonly log: Log;
 }
@@ -71,11 +75,12 @@ export class StartRetries {
     this.#planner = planner;
   }
 
-  /** Updates the retries from the newest transition's exhausted resources, and drops any simulation as stale. */
+  /** Updates the retries from the newest transition's exhausted resources. */
   update(exhausted: NonNullable<PolicyAnswer['exhausted']>): void {
     const { nowMs } = this.#context;
     const before = this.#retries;
-    this.#simulation = undefined;
+    if (this.#simulation && !Object.hasOwn(exhausted, this.#simulation.resource))
+      this.#simulation = undefined;
     this.#retries = new Map();
     for (const [id, { nodes, earlier, elsewhere = [] }] of Object.entries(exhausted)) {
       const known = before.get(id);
@@ -127,12 +132,13 @@ export class StartRetries {
     return { inMs: Math.max(0, dueAtMs - this.#context.nowMs), nodes, obstacle };
   }
 
-  /** Starts simulating a retry that is due. Call only while no transition is being computed or executed. */
+  /** Starts simulating a retry that is due. It does not wait for other resources, whose work may never end. */
   advance(): void {
     const { nowMs, autonomy } = this.#context;
     for (const [resource, retry] of this.#retries) {
       if (this.#simulation) return;
-      if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs) continue;
+      if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs || this.#planner.isBusyWith(resource))
+        continue;
       const mayRetry = (node: string) => autonomy.mayRetryStart(resource, node);
       const untried = retry.untried.filter(mayRetry);
       const nodes = untried.length > 0 ? untried : retry.nodes.filter(mayRetry);
@@ -143,38 +149,40 @@ export class StartRetries {
           input: this.#planner.view(),
           nodes,
           isFailover: untried.length > 0,
+          unavoidable: undefined,
           harmless: [],
           disrupted: new Set(),
           token: 0,
         };
-        this.#simulateNext(this.#simulation);
+        this.#simulation.token = this.#planner.compute(this.#simulation.input);
       }
     }
   }
 
-  /**
-   * Handles the result of a simulation. Returns true if failures were cleared.
-   * @param isCurrent false if something has changed since the simulation started
-   */
-  computed(token: number, { graph }: PolicyAnswer, isCurrent: boolean): boolean {
+  /** Handles the result of a simulation. Returns true if failures were cleared. */
+  computed(token: number, { graph }: PolicyAnswer): boolean {
     const simulation = this.#simulation;
     if (simulation?.token !== token) return false;
-    const node = simulation.nodes.shift() ?? '';
-    const disrupted = disruptedBy(graph, simulation.input, simulation.resource);
-    for (const each of disrupted) simulation.disrupted.add(each);
-    const isAcceptable = simulation.isFailover || disrupted.size === 0;
-    if (isAcceptable && startsOn(graph, simulation.resource, node)) simulation.harmless.push(node);
-    if (isCurrent && simulation.nodes.length > 0) {
+    const interrupted = disruptedBy(graph, simulation.input, simulation.resource);
+    if (simulation.unavoidable === undefined) simulation.unavoidable = interrupted;
+    else {
+      const node = simulation.nodes.shift() ?? '';
+      const disrupted = interrupted.difference(simulation.unavoidable);
+      for (const each of disrupted) simulation.disrupted.add(each);
+      const isAcceptable = simulation.isFailover || disrupted.size === 0;
+      if (isAcceptable && startsOn(graph, simulation.resource, node)) simulation.harmless.push(node);
+    }
+    if (simulation.nodes.length > 0) {
       this.#simulateNext(simulation);
       return false;
     }
     this.#simulation = undefined;
-    return isCurrent && this.#conclude(simulation);
+    return !this.#planner.isBusyWith(simulation.resource) && this.#conclude(simulation);
   }
 
   nextDeadlineMs(): number {
     let soonestMs = NEVER;
-    // A retry that is already due waits for a transition or simulation to finish, and needs no timer.
+    // A retry that is already due waits for its own resource's actions or for a simulation, and needs no timer.
     for (const { dueAtMs = NEVER } of this.#retries.values())
       if (dueAtMs > this.#context.nowMs) soonestMs = Math.min(soonestMs, dueAtMs);
     return soonestMs;

@@ -190,6 +190,18 @@ colocation c -inf: db web`,
     expect(world.status().failures.filter(({ retryInMs }) => retryInMs !== undefined)).toEqual([]);
   });
 
+  test('is not held up by an unrelated, slow resource that is edited all the time', () => {
+    const world = new CrmCluster(DEFAULTS);
+    for (const name of NAMES) {
+      world.faults.set(`${name} start web`, 1);
+      for (const operation of ['start', 'stop']) world.slow.set(`${name} ${operation} busy`, 4000);
+    }
+    world.load(`${service('web')}\n${service('busy')}`);
+    world.faults.clear();
+    for (let round = 0; round < 8; round++) world.load(service('busy', `params round=${round}`), 2000);
+    expect(world.where('web')).toHaveLength(1);
+  });
+
   test('also applies to an instance of a unique clone', () => {
     const world = new CrmCluster(DEFAULTS);
     for (const name of NAMES) world.faults.set(`${name} start web:0`, 1);

@@ -1,5 +1,5 @@
 import { sentByLostNodes, type TimedPart } from '@holdfast/cluster-state';
-import type { ActionGraph, ClusterInformation, GraphAction } from '@holdfast/model';
+import { type ActionGraph, type ClusterInformation, type GraphAction, resourceIdOf } from '@holdfast/model';
 import {
   activeRetired,
   type DelayedRestarts,
@@ -92,6 +92,10 @@ export class TransitionPlanner implements PlannerView {
       view: () => planning.placementView(),
       compute: (input) => this.#emit(input),
       clearFailures: (resource, node) => clearFailures(context, { resource, node }, true),
+      isBusyWith: (resource) =>
+        parts.current
+          .reserved()
+          .some((action) => resourceIdOf(action.resource?.id ?? '') === resourceIdOf(resource)),
       reports,
       log: context.outbox.log,
     });
@@ -122,7 +126,7 @@ export class TransitionPlanner implements PlannerView {
   }
 
   advance(): void {
-    const { schedule, planned, reports } = this.#parts;
+    const { schedule, reports } = this.#parts;
     const { timers } = this.#context;
     const { stalled, failedProbes } = this.#planning;
     const isIdle = () => this.#walks.length === 0 && !this.#computing;
@@ -147,8 +151,15 @@ export class TransitionPlanner implements PlannerView {
     this.#locks.advance(this.#isQuiet);
     this.#proposeStopFencings();
     if (this.isAtRest && this.migrations.hasEnded) schedule.invalidate('a live migration has ended');
-    if (this.#isQuiet) this.#guardedRetries.advance();
-    if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete(stalled.cutOff)) return;
+    this.#planIfDue();
+    // A transition goes first, because it may make the retry unnecessary.
+    if (!this.#computing) this.#guardedRetries.advance();
+  }
+
+  #planIfDue(): void {
+    const { schedule, planned } = this.#parts;
+    if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete(this.#planning.stalled.cutOff))
+      return;
     if (this.#walks.length === 0) {
       if (schedule.isTransitionDue && !this.#probes.isRecording) this.#compute();
     } else if (schedule.isLookaheadDue) {
@@ -163,7 +174,7 @@ export class TransitionPlanner implements PlannerView {
   }
 
   computed(token: number, answer: PolicyAnswer): void {
-    if (this.retries.computed(token, answer, this.#isQuiet))
+    if (this.retries.computed(token, answer))
       this.#parts.schedule.invalidateAndRetry(
         'retrying a resource that failed on all eligible nodes',
         'timer',
