@@ -4,7 +4,7 @@ import type { ChangeLog } from './change-log.ts';
 import type { CommandIntake } from './command-intake.ts';
 import { awaitsFirstResult } from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
-import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
+import { examinesCrashedPrimary, type Job, type Recurring, type ResourceSlot } from './resource-slot.ts';
 import type { ResourceSlots } from './resource-slots.ts';
 import type { AgentOutbox } from './runner.ts';
 
@@ -88,8 +88,9 @@ export class MonitorScheduler {
   /**
    * Cancels all recurring operations of a resource before a state change, which must not wait for a hanging monitor. A
    * running operation is killed, as in Pacemaker's executor (`services_action_cancel`).
+   * @param operation the one that changes the state
    */
-  cancelAll(slot: ResourceSlot): void {
+  cancelAll(slot: ResourceSlot, operation: string): void {
     const { changes } = this.#parts;
     for (const recurring of slot.recurring.values()) {
       const { job } = recurring;
@@ -98,7 +99,8 @@ export class MonitorScheduler {
       changes.changed(slot.id);
     }
     slot.recurring.clear();
-    if (slot.running && slot.running.job.intervalMs > 0) this.#parts.endRun(slot);
+    if (!slot.running || slot.running.job.intervalMs === 0) return;
+    if (operation !== 'demote' || !examinesCrashedPrimary(slot.running)) this.#parts.endRun(slot);
   }
 
   /** Executes a `cancel` action for one recurring operation, killing it if it is running. */
@@ -114,7 +116,8 @@ export class MonitorScheduler {
       slot.recurring.delete(`${operation}_${intervalMs}`);
       slot.history.forgetRecurring(operation, intervalMs);
       changes.changed(slot.id);
-      if (slot.running?.job === recurring.job) this.#parts.endRun(slot);
+      if (slot.running?.job === recurring.job && !examinesCrashedPrimary(slot.running))
+        this.#parts.endRun(slot);
       this.reschedule(slot, nowMs);
     }
     outbox.log('debug', 'monitor-cancelled', `cancelled ${action.operationKey}`, {});

@@ -40,7 +40,14 @@ import { needsMetadata } from './operation-digests.ts';
 import { logNotification, logOperation } from './operation-event.ts';
 import type { PersistedNodeState } from './persisted-node-state.ts';
 import { probeOf } from './persisted-resource.ts';
-import { type ActionRequest, CHANGING, hasReportedFailure, type Job, ResourceSlot } from './resource-slot.ts';
+import {
+  type ActionRequest,
+  CHANGING,
+  examinesCrashedPrimary,
+  hasReportedFailure,
+  type Job,
+  ResourceSlot,
+} from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
 import type { AgentOutbox, Runner } from './runner.ts';
 import { startedInstanceOf, timeoutFor } from './started-instance.ts';
@@ -391,7 +398,7 @@ export class OperationExecutor {
       if (slot.running && isUnrecorded(slot.running.job)) this.#cancel(slot, 'newer');
     }
     if (job.intervalMs > 0) this.#recurring.register(slot, job);
-    else if (CHANGING.has(job.operation)) this.#recurring.cancelAll(slot);
+    else if (CHANGING.has(job.operation)) this.#recurring.cancelAll(slot, job.operation);
   }
 
   #startNext(slot: ResourceSlot, nowMs: number, wallMs: number): void {
@@ -551,8 +558,10 @@ export class OperationExecutor {
     // If the leader has sent this monitor again meanwhile, the lookup fails, so this job does not delay the new one.
     const recurring = slot.recurringOf(job);
     if (job.intervalMs > 0 && recurring) scheduleNextRun(recurring, nowMs);
+    const isCrash =
+      examinesCrashedPrimary(running) && hasFailed(result.opStatus, result.rcCode, job.targetRc);
     // A recurring operation that was cancelled or superseded says nothing about the state of the resource.
-    if (job.intervalMs > 0 && (!recurring || result.opStatus === OP_STATUS.cancelled)) {
+    if (job.intervalMs > 0 && ((!recurring && !isCrash) || result.opStatus === OP_STATUS.cancelled)) {
       if (!running.isRepeat) this.intake.reportJobResult(job, 'failed', result.rcCode, 'cancelled');
       return;
     }
@@ -605,7 +614,7 @@ export class OperationExecutor {
     if (failed && !isHarmless) this.#failures.count(slot, job, result, { nowMs, wallMs });
     // The transition that has brought an instance with outdated parameters contains no reload.
     if (job.action.attributes.CRM_meta_applied_digest !== undefined) this.changes.unsolicited = true;
-    if (job.token && !recurring?.reported) {
+    if (job.token && !recurring?.reported && !running.isRepeat) {
       this.intake.reportJobResult(job, failed ? 'failed' : 'done', result.rcCode, result.exitReason ?? null);
     } else {
       this.changes.unsolicited = true;

@@ -378,3 +378,15 @@ export function hasReportedFailure(recurring: Recurring | undefined): boolean {
     hasFailed(opStatus, rcCode, recurring.job.targetRc)
   );
 }
+
+/**
+ * Returns true for the monitor that follows the exit of a promoted instance's process. Its agent may withdraw the
+ * promotion score before it reports the crash, so the resulting demotion lets it finish and its failure counts.
+ */
+export function examinesCrashedPrimary({
+  job,
+  isRepeat,
+  startedAfterExit,
+}: NonNullable<ResourceSlot['running']>): boolean {
+  return isRepeat && startedAfterExit && job.targetRc === OCF.promoted;
+}

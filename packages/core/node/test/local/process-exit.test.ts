@@ -1,7 +1,15 @@
 // @module-tag system
 
 import { assess } from '@holdfast/health';
-import { bootCluster, CrmCluster, FENCING, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
+import {
+  bootCluster,
+  CrmCluster,
+  FENCING,
+  InMemoryWorld,
+  monitored,
+  primitive,
+  StackCluster,
+} from '@holdfast/in-memory-cluster';
 import type { Configuration, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 
@@ -121,6 +129,23 @@ describe("the exit of a service's process", () => {
     expect(world.nowMs).toBeGreaterThan(60_000);
   });
 });
+
+test.each(['restart', 'demote'])(
+  'the crash of a primary counts although its monitor first withdraws the promotion score (on-fail=%s)',
+  (onFail) => {
+    const world =
+      new StackCluster(`${monitored('db', `op monitor interval=9s role=Promoted on-fail=${onFail}`)}
+clone dbs db meta promotable=true
+location first dbs rule role=Promoted 20: #uname eq n1
+location second dbs rule role=Promoted 10: #uname eq n2`);
+    world.slow.set('n1 monitor db', 400);
+    world.crash('n1', 'db');
+    world.feed(world.host('n1'), { kind: 'processEnded', resource: 'db' });
+    world.load('location first dbs rule role=Promoted -inf: #uname eq n1', 3000);
+    expect(world.primaries('db')).toEqual(['n2']);
+    expect(world.host('n1').node?.attributesOf('n1')).toMatchObject({ 'fail-count-db#monitor_9000': '1' });
+  },
+);
 
 /** Delays in milliseconds, spaced closely enough to fall between all consecutive steps of an operation. */
 const MOMENTS = Array.from({ length: 24 }, (_, each) => each * 4);
