@@ -92,7 +92,8 @@ function adviceIn(metadata: string | null): MonitorAdvice {
   const promoted = monitors.find(({ role }) => role === 'Promoted') ?? running;
   const timing = (action: typeof running): MonitorTiming => ({
     intervalMs: action?.intervalMs || USUAL.intervalMs,
-    timeoutMs: action?.timeoutMs || USUAL.timeoutMs,
+    // Agents recommend a minimum, which some need in full, and a monitor that nobody asked for must not fail by that.
+    timeoutMs: Math.max(action?.timeoutMs ?? 0, USUAL.timeoutMs),
   });
   return { running: timing(running), promoted: timing(promoted) };
 }

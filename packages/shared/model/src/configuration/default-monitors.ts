@@ -38,8 +38,9 @@ export function unmonitoredPrimitives(configuration: Configuration): ReadonlyMap
     const hasReference = [own.operationsContainer, template?.operationsContainer, ...operations].some(
       (each) => each?.idRef !== undefined,
     );
-    const monitors = operations.filter((each) => each.name === 'monitor' && intervalOf(each) > 0);
-    if (standard === 'stonith' || hasReference || monitors.some(isDisabled)) continue;
+    const defined = operations.filter(({ name }) => name === 'monitor');
+    if (standard === 'stonith' || hasReference || defined.some(isDisabled)) continue;
+    const monitors = defined.filter((each) => intervalOf(each) > 0);
     const watched = monitors.map(({ attributes }) => roleOf(attributes.role));
     const wanted = facts.promotedRole(own.id) === undefined ? ROLES.slice(0, 1) : ROLES;
     const roles = wanted.filter((role) => !watched.includes(role));

@@ -24,6 +24,8 @@ test.each([
   ['rsc_template base ocf:test:db op monitor interval=5s\nprimitive db @base', []],
   [`${DB} op monitor interval=5s`, []],
   [`${DB} op monitor interval=5s enabled=false\n${PROMOTABLE}`, []],
+  [`${DB} op monitor enabled=false`, []],
+  [`${DB} op monitor interval=0 enabled=false`, []],
   ['primitive db ocf:test:other', []],
 ])('%j gets the monitors %j', (text, expected) => {
   const { resources } = withDefaultMonitors(readConfiguration(text), ADVICE);
