@@ -21,8 +21,8 @@ describe.skipIf(reason)("Debian's agents at their defaults", () => {
 
   beforeAll(async () => {
     await cluster.open(2);
-    // A bridge that has lost its last port has no carrier, like one whose guests are yet to start.
-    const bridge = `ip link add guests up type bridge; ip link add port up master guests type veth; ip link del port`;
+    // A bridge has no carrier while its only guest is yet to start.
+    const bridge = 'ip link add guests up type bridge; ip link add port up master guests type veth';
     for (const machine of cluster.machines) await machine.script(bridge);
     await cluster.configure(`${baseConfiguration(cluster)}${RESOURCES}`);
     await cluster.settled();
@@ -53,5 +53,24 @@ describe.skipIf(reason)("Debian's agents at their defaults", () => {
     const { failures } = await cluster.status();
     expect(JSON.stringify(failures)).toContain('the interface eth2 is down');
     expect(await failed()).not.toContain('guests');
+    await first.exec('ip', 'link', 'set', 'eth2', 'up');
+    await until('the end of the ban', 20_000, async () => !(await failed()).includes('vip'));
+  });
+
+  test('an address of IPaddr2 returns after all nodes have lost their links', async () => {
+    const setLinks = (state: string) =>
+      Promise.all(
+        cluster.machines.map((each) =>
+          cluster.network.run('ip', 'link', 'set', `${each.name}-public`, state),
+        ),
+      );
+    await cluster.settled();
+    await setLinks('down');
+    await until('the end of the address', 30_000, async () => {
+      const failures = (await failed()).filter((id) => id === 'vip');
+      return failures.length === 2 && (await cluster.holderOf('vip')) === undefined;
+    });
+    await setLinks('up');
+    await until('the return of the address', 20_000, () => cluster.holderOf('vip'));
   });
 });

@@ -1,6 +1,7 @@
 /** @holdfast/executor: runs resource agents and fence agents as processes of this host. See README.md. */
 
 export { AgentLocator } from './agents/agent-locator.ts';
+export { HostLinks, LINK_QUERY } from './agents/host-links.ts';
 export { missingAgents } from './agents/missing-agents.ts';
 export { isInUse } from './agents/run-folder.ts';
 export { localSbdProblem } from './fencing/local-sbd.ts';

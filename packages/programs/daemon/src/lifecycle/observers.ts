@@ -19,6 +19,7 @@ import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { systemctlQuery } from '../machines/host-unit-risks.ts';
 import type { PeerNetwork } from '../peers/peer-network.ts';
 import { GuardKeeper } from '../readiness/guard-keeper.ts';
+import { LinkRecovery } from '../readiness/link-recovery.ts';
 import { ReadinessWatcher } from '../readiness/readiness-watcher.ts';
 import { RecordCleaner } from '../readiness/record-cleaner.ts';
 import { SbdWatcher } from '../readiness/sbd-watcher.ts';
@@ -33,6 +34,7 @@ const UNITS = 'the check of systemd units';
 const RECORDS = 'the records of deleted resources';
 const GUARDS = 'the guards of systemd units';
 const MONITORS = 'the default monitors';
+const LINKS = 'the links of addresses';
 const READINESS = 'the checks of readiness';
 /** How long a background check waits for systemd. Nobody waits for its result. */
 const CHECK_TIMEOUT_MS = 20_000;
@@ -161,6 +163,16 @@ export class Observers {
       [
         RECORDS,
         new RecordCleaner({ seen, isLeader, onError: (error) => options.faults.report(RECORDS, error) }),
+      ],
+      [
+        LINKS,
+        new LinkRecovery({
+          seen,
+          runner,
+          runAgent: (run) => node.monitors.runOutOfBand(run),
+          metadataOf: node.runners.metadataOf,
+          onError: (error) => options.faults.report(LINKS, error),
+        }),
       ],
       [READINESS, this.readiness],
       [

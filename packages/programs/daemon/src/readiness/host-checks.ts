@@ -1,4 +1,5 @@
 import { createdDirectories, hasKnownServer, type SystemctlQuery, unitOf } from '@holdfast/executor';
+import { checkLinks } from './address-links.ts';
 import { type CheckResult, unchecked, unready } from './check-result.ts';
 import { untestedFiles } from './configuration-files.ts';
 import type { FileSet } from './file-listing.ts';
@@ -112,6 +113,8 @@ export class HostChecks {
     const supplies = together([this.#suppliesFor(id), own]);
     if (test.command !== undefined) return checkByCommand(subject, units, supplies, this.#options);
     if (primitive.class !== 'ocf') return checkConfiguration(subject, units, supplies, this.#options);
+    const deadLink = await checkLinks(subject, supplies, this.#options);
+    if (deadLink) return deadLink;
     const command = parameters && stockServerOf(agent)?.test?.(parameters);
     return command
       ? checkServerOfAgent(subject, command, supplies, this.#options)
