@@ -27,11 +27,32 @@ export function applyOrderings(state: ClusterState, dependencies?: Dependencies)
   // Free the orderings, which have become relations. In a large cluster they take a tenth of the memory.
   state.orderings.length = 0;
   for (let i = state.actions.length - 1; i >= 0; i--) resolver.update(state.actions[i] as Action);
+  if (!state.pacemakerCompatible) propagateLostRoles(state, resolver);
   if (dependencies) blockHeldStarts(state, resolver, dependencies);
   // Pacemaker treats a failed, unmanaged resource as active and starts its dependents; Holdfast blocks them (S7).
   if (!state.pacemakerCompatible) blockUnsafeStarts(state, resolver);
   updateClonePseudos(state);
   orderRequiredStops(optionalStops);
+}
+
+/**
+ * Stops what is ordered after a promoted role that only another ordering ends. The completion of a promotion takes its
+ * flags from the instances when it is read, so Pacemaker misses that change and leaves the dependents running.
+ */
+function propagateLostRoles(state: ClusterState, resolver: OrderingResolver): void {
+  const waiting = new Set(
+    state.resources.flatMap(({ isClone, promotable, actions }) =>
+      isClone && promotable ? actions.filter(({ key }) => key.endsWith('_promoted_0')) : [],
+    ),
+  );
+  for (let size = -1; size !== waiting.size;) {
+    size = waiting.size;
+    for (const action of waiting) {
+      if ((effectiveFlags(action, undefined) & ActionFlag.runnable) !== 0) continue;
+      waiting.delete(action);
+      resolver.updateAfter(action);
+    }
+  }
 }
 
 /**
