@@ -1,6 +1,7 @@
 import { unplacedProvider } from '../assign/provider-room.ts';
 import { workingNode } from '../obstacles/services.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { Role } from '../state/role.ts';
 import { willBePromoted, willRun } from './outcome.ts';
 
 // Capacity is assigned in one pass, so only its result shows which resources the room has sufficed for.
@@ -39,6 +40,7 @@ function servedBy({ allResources }: ClusterState) {
 function interruptions({ allResources }: ClusterState): number {
   return allResources.filter((instance) => {
     const node = instance.isPrimitive ? workingNode({ instance, isRole: false }) : undefined;
-    return node !== undefined && node !== instance.assignedTo;
+    const isDemoted = instance.role === Role.promoted && instance.nextRole !== Role.promoted;
+    return node !== undefined && (node !== instance.assignedTo || isDemoted);
   }).length;
 }

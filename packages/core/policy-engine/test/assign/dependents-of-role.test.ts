@@ -2,8 +2,8 @@ import type { ClusterInformation, Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { computeTransition, isProvisional, Role } from '../../src/index.ts';
 import { clone } from '../collective-resources.ts';
-import { colocation, location } from '../constraints.ts';
-import { allStopped, attributes, cluster, primitive, up } from '../small-cluster.ts';
+import { colocation, location, order } from '../constraints.ts';
+import { allStopped, attributes, cluster, operation, primitive, up } from '../small-cluster.ts';
 
 /** The agent and the address both prefer n1. */
 function database(more: {
@@ -104,3 +104,51 @@ test('a service beside another clone does not draw the primary, unless the input
       ?.name;
   expect([primaryIn({ ...input, avoidsNeedlessStops: true }), primaryIn(input)]).toEqual(['n1', 'n2']);
 });
+
+const PRIMARY = { db: [operation('db', 'promote', 5)] };
+
+test('the primary does not switch over for a dependent that gets no room on any node', () => {
+  const histories = allStopped('backup');
+  const attributesOfBoth = { 'master-db': '10' };
+  const input = cluster({
+    options: { 'placement-strategy': 'utilization' },
+    nodes: [
+      { name: 'n1', histories: { ...histories, ...PRIMARY }, attributes: attributesOfBoth },
+      { name: 'n2', histories: { ...histories, ...up('db') }, attributes: attributesOfBoth },
+    ],
+    resources: [
+      clone('dbs', primitive('db'), { promotable: 'true' }),
+      primitive('backup', {}, { utilization: attributes({ cpu: '1' }) }),
+    ],
+    constraints: [
+      colocation('backup', 'dbs', 'INFINITY', { withRole: 'Promoted' }),
+      location('backup', 'n2', '100'),
+    ],
+  });
+  expect(computeTransition({ ...input, avoidsNeedlessStops: true }).decisions).toEqual([]);
+});
+
+test.each(['true', 'false'])(
+  'a dependent stops before a primary that loses its provider (notify=%s)',
+  (notify) => {
+    const histories = { ...allStopped('disk'), ...PRIMARY, ...up('app') };
+    const input = cluster({
+      nodes: [{ name: 'n1', histories, attributes: { 'master-db': '10' } }],
+      resources: [
+        primitive('disk'),
+        clone('dbs', primitive('db'), { promotable: 'true', notify }),
+        primitive('app'),
+      ],
+      constraints: [
+        location('disk', 'n1', '-INFINITY'),
+        order('disk', 'dbs'),
+        order('dbs', 'app', { firstAction: 'promote', thenAction: 'start' }),
+      ],
+    });
+    const decisions = (pacemakerCompatible: boolean) =>
+      computeTransition(input, { pacemakerCompatible }).decisions.map(
+        ({ verb, subject }) => `${verb} ${subject}`,
+      );
+    expect([decisions(false), decisions(true)]).toEqual([['Stop db:0', 'Stop app'], ['Stop db:0']]);
+  },
+);
