@@ -320,3 +320,14 @@ test('a cloned group starts although it has gained a first member while another 
   standby(cluster, 'n1', 'off');
   expect([cluster.where('fs'), cluster.where('web')]).toEqual([['n1'], ['n1', 'n2']]);
 });
+
+test('a clone is not restarted everywhere for an instance of its provider that cannot be recovered', () => {
+  const cluster = withBroken(
+    `${monitored('disk')}\n${monitored('fs')}\ngroup store disk fs\nclone stores store
+${cloned('web', 'interleave=false')}\n${stacked('webs', 'stores')}`,
+    'n3 web',
+  );
+  cluster.crash('n3', 'disk');
+  cluster.run(5000);
+  expect(cluster.takeInterruptions()).toEqual([]);
+});

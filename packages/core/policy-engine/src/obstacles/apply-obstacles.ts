@@ -66,15 +66,15 @@ function pin(service: Service, { reason, isUnderPressure }: Stay): void {
 }
 
 /**
- * Leaves a failed member of a group alone if a later member has a broken agent. Its recovery could only stop the members
- * beyond that one, although other services were placed beside them.
+ * Leaves a failed instance alone whose stop a broken agent blocks. Its recovery could only interrupt others: in a group,
+ * the members beyond the broken one, and in a clone, the dependents that restart with any of its instances.
  */
 function keepUnrecoverable({ instance }: Service): void {
   const { neededBy: reason, runningOn, role, managed, parent } = instance;
   const node = runningOn.find(({ online, unclean }) => online && !unclean);
   // A failed primary can still be demoted, so that another instance takes its role.
   if (reason === undefined || node === undefined || role === Role.promoted || !managed) return;
-  if (!parent?.isGroup || !parent.children.some(({ hasBrokenAgent }) => hasBrokenAgent)) return;
+  if (!instance.top().isClone && !parent?.children.some(({ hasBrokenAgent }) => hasBrokenAgent)) return;
   instance.pin = { node, reason, holdsRole: false };
   keepInPlace(instance, reason);
   instance.isKept = true;
