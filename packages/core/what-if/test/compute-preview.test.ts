@@ -144,3 +144,40 @@ test('reports downtime for a resource that stops immediately but starts only aft
   // The resource keeps running until n3 is fenced.
   expect(reported(WEB, AT('n2'))).toEqual([['web stops on n1 and starts on n2', false]]);
 });
+
+/** Returns the cluster in maintenance, where monitors are cancelled, after the processes of some resources have exited. */
+function exitedInMaintenance(statements: readonly string[], ids: readonly string[]): ClusterInformation {
+  const { status, ...rest } = running(...statements);
+  const nodes = status.nodes.map((node) => ({
+    ...node,
+    resources: node.resources.map((history) => ({
+      ...history,
+      operations: history.operations.filter(({ intervalMs }) => intervalMs === 0),
+      ...(node.name === 'n1' && ids.includes(history.id) && { exited: true as const }),
+    })),
+  }));
+  const { configuration } = running(...statements, 'property maintenance-mode=true');
+  return { ...rest, configuration, status: { ...status, nodes } };
+}
+
+test('previews the recovery of services that have exited in maintenance, once that ends', () => {
+  const ids = Array.from({ length: 10 }, (_, at) => `job${at}`);
+  const jobs = ids.flatMap((id) => [WEB.replace('web', id), `location at-${id} ${id} 100: n1`]);
+  const statements = [...jobs, WEB, AT('n1'), 'order after Mandatory: job0 web'];
+  const now = exitedInMaintenance(statements, ids);
+  expect(previewLines(computePreview(now, now))).toEqual([]);
+  const { configuration } = running(...statements);
+  expect(previewLines(computePreview(now, { ...now, configuration }))).toEqual([
+    ...ids.map((id) => `${id} restarts on n1: its process has exited on n1`),
+    expect.stringMatching(/^web restarts on n1: .*job0/),
+  ]);
+});
+
+test('says that a service has exited already when it previews the loss of its node', () => {
+  const statements = [WEB, AT('n1')];
+  const now = exitedInMaintenance(statements, ['web']);
+  const { information } = injectEvents(now, { nodesDown: ['n1'] }, NOW);
+  expect(previewLines(computePreview(now, information))).toContainEqual(
+    expect.stringMatching(/^web stops on n1 .*its process has exited on n1$/),
+  );
+});

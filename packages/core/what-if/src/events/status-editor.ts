@@ -118,14 +118,17 @@ export class StatusEditor {
     const index = places.get(resource) ?? list.length;
     const before = list[index];
     const { provider } = agent;
+    // Any result explains an earlier exit.
+    const { exited: _, ...kept }: ResourceHistory = before ?? {
+      id: resource,
+      class: agent.class,
+      type: agent.type,
+      ...(provider === undefined ? {} : { provider }),
+      operations: [],
+    };
     const history: ResourceHistory = {
-      ...(before ?? {
-        id: resource,
-        class: agent.class,
-        type: agent.type,
-        ...(provider === undefined ? {} : { provider }),
-      }),
-      operations: [...(before?.operations.filter(({ id }) => id !== operation.id) ?? []), operation],
+      ...kept,
+      operations: [...kept.operations.filter(({ id }) => id !== operation.id), operation],
     };
     list[index] = history;
     places.set(resource, index);

@@ -1,4 +1,4 @@
-import { type GraphAction, type OperationRecord, recordedReload, roleShownBy } from '@holdfast/model';
+import { type GraphAction, OCF, type OperationRecord, recordedReload, roleShownBy } from '@holdfast/model';
 import { actionDigest } from '@holdfast/policy-engine';
 import { countFailure } from '../events/count-failure.ts';
 import type { Modification } from '../events/modification.ts';
@@ -19,6 +19,8 @@ export interface ExecuteOptions {
   readonly failures: readonly InjectedFailure[];
   /** A node that no device can fence. Actions that wait for its fencing never run. */
   readonly unfenceable?: string | undefined;
+  /** Whether a monitor finds an instance stopped whose process has exited while no monitor ran. */
+  readonly findsExits?: boolean | undefined;
 }
 
 export interface ExecuteContext extends ExecuteOptions {
@@ -107,10 +109,13 @@ function executeResourceAction(
   const expected = Number(attributes['CRM_meta_op_target_rc'] ?? 0);
   // An injected failure may name the instance by its instance id or by its history id.
   const names = new Set([name, id, longId]);
-  const failure = options.failures.find(
-    ({ node, resource: wanted, task, intervalMs: every }) =>
-      node === onNode && names.has(wanted) && task === operation && every === intervalMs,
-  );
+  const isExit = options.findsExits && operation === 'monitor' && editor.history(onNode, name)?.exited;
+  const failure = isExit
+    ? { resource: name, rcCode: OCF.notRunning }
+    : options.failures.find(
+        ({ node, resource: wanted, task, intervalMs: every }) =>
+          node === onNode && names.has(wanted) && task === operation && every === intervalMs,
+      );
   const rcCode = failure?.rcCode ?? expected;
   const record = makeRecord({
     action,
@@ -134,6 +139,8 @@ function executeResourceAction(
     nodeId: action.onNodeUuid,
     nowSeconds: options.nowSeconds,
   });
+  // The monitors of all exited instances run at once, so none of them aborts the others.
+  if (isExit) return { ...executed, failed: false };
   return { ...executed, failed, pretended: { actionId: action.id, rcCode, modifications } };
 }
 

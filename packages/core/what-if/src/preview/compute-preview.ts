@@ -17,14 +17,14 @@ import {
 import { executionDate } from '../effective-time.ts';
 import { withPromotionScores } from './assumed-scores.ts';
 import type { PreviewStep, TransitionPreview } from './preview.ts';
-import { type Activity, type Settled, settle } from './settle.ts';
+import { type Activity, describeExit, type Settled, settle } from './settle.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
 
 /** Returns why a resource does not run on the nodes other than those in `active`. */
 type WhyNot = (subject: string, active: readonly string[]) => { readonly reason?: string };
 
 const REMOVED = 'it is removed from the configuration';
-const INACTIVE: Activity = { nodes: [], promoted: [], promotable: false, fences: false };
+const INACTIVE: Activity = { nodes: [], promoted: [], exited: [], promotable: false, fences: false };
 const ORDER: readonly PreviewStep['kind'][] = [
   'fence',
   'stop',
@@ -41,8 +41,8 @@ const ORDER: readonly PreviewStep['kind'][] = [
 /** Previews a change by comparing the settled states with and without it, so unrelated actions are left out. */
 export function computePreview(now: ClusterInformation, after: ClusterInformation): TransitionPreview {
   const nowSeconds = executionDate(after) ?? executionDate(now) ?? 0;
-  const baseline = settle(now, nowSeconds);
-  const then = settle(after, nowSeconds);
+  const baseline = settle(now, nowSeconds, { findsExits: true });
+  const then = settle(after, nowSeconds, { findsExits: true });
   const steps = [...fencings(baseline, then)];
   const followers = startsAfterPromotion(baseline, then, nowSeconds);
   const removed = removedPrimitives(after.configuration.resources);
@@ -135,7 +135,14 @@ function stepsOf(subject: string, baseline: Settled, then: Settled, whyNot: WhyN
       ...(each.kind === 'restart' ? interruption() : {}),
     })),
     ...promotions(subject, before, after, then),
-  ];
+  ].map((step) => withExit(step, before));
+}
+
+/** The step remains, because the cluster carries it out, and a person may have started the service again. */
+function withExit(step: PreviewStep, { exited }: Activity): PreviewStep {
+  const node = step.from ?? step.to ?? '';
+  if (!exited.includes(node)) return step;
+  return { ...step, reason: [step.reason ?? [], describeExit([node])].flat().join('; ') };
 }
 
 /** Returns whether any online node may use a fence device. The device need not be running, so standby nodes count. */

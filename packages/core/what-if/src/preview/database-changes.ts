@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { type PlannedChange, reportedDatabases } from '@holdfast/replication';
 import { executionDate } from '../effective-time.ts';
-import { settle } from './settle.ts';
+import { settle, withoutExited } from './settle.ts';
 
 /** Returns what the transitions from one state to another do to each database that loses an instance or its primary. */
 export function databaseChanges(
@@ -15,7 +15,7 @@ export function databaseChanges(
   const nowSeconds = executionDate(now) ?? 0;
   const [baseline, changed] = [now, after].map((each) => settle(each, nowSeconds).active);
   for (const { id, reports } of databases) {
-    const [before, then] = [baseline?.get(id), changed?.get(id)];
+    const [before, then] = [baseline?.get(id), changed?.get(id)].map((each) => each && withoutExited(each));
     if (!before || !then) continue;
     // An instance that is already stopping still has a report, and must not count as one that remains.
     const absent = reports.map(({ node }) => node).filter((node) => !then.nodes.includes(node));

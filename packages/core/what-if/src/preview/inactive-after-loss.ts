@@ -3,7 +3,14 @@ import { UNREADY_SOURCE, unpackCluster } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { withWholeBundles } from './bundle-containers.ts';
 import { whyInactive } from './compute-preview.ts';
-import { type Activity, activityOf, type Settled, settleStepwise } from './settle.ts';
+import {
+  type Activity,
+  activityOf,
+  describeExit,
+  type Settled,
+  settleStepwise,
+  withoutExited,
+} from './settle.ts';
 import { type InactiveResource, sortCausesFirst } from './sort-causes-first.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
 
@@ -28,7 +35,7 @@ export function* inactiveAfterLoss(
 ): Generator<undefined, InactiveResource[]> {
   if (lost === null) return inactiveNow(input);
   // Treat the lost node as unfenceable. If it already has a fencing confirmation, no action waits for fencing.
-  const settled = yield* settleStepwise(input, executionDate(input) ?? 0, lost);
+  const settled = yield* settleStepwise(input, executionDate(input) ?? 0, { unfenceable: lost });
   const isSurvivor = (node: string): boolean => node !== lost;
   const idle = [...settled.active].flatMap(([name, activity]) =>
     asInactive(name, activity, isSurvivor, settled),
@@ -38,13 +45,15 @@ export function* inactiveAfterLoss(
 
 function asInactive(
   resource: string,
-  { nodes, promoted, promotable, fences }: Activity,
+  activity: Activity,
   isSurvivor: (node: string) => boolean,
   settled?: Settled,
 ): InactiveResource[] {
+  const { nodes, promoted, exited, promotable, fences } = withoutExited(activity);
   if (fences) return [];
   if (!nodes.some(isSurvivor)) {
     if (!settled) return [{ resource }];
+    if (exited.some(isSurvivor)) return [{ resource, reason: describeExit(exited.filter(isSurvivor)) }];
     // The reason against the lost node goes without saying.
     const lost = settled.last.state.nodes.map(({ name }) => name).filter((name) => !isSurvivor(name));
     const why = whyInactive(resource, settled.last, lost, true);
