@@ -10,6 +10,7 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { reloadSoon } from './daemon-reload.ts';
 import { UNIT_DIRECTORY } from './drop-in.ts';
 import { MAX_OUTPUT_BYTES } from './known-units.ts';
+import { verdictOfDeadDaemon } from './script-daemon.ts';
 import { delayOf, isUnfinished, restoreRefusals, urgeStop } from './stop-jobs.ts';
 import { prolongStop } from './stop-limit.ts';
 import { Interruption, SYSTEMCTL_ENVIRONMENT, SystemctlSession } from './systemctl-session.ts';
@@ -34,7 +35,10 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
   const name = unitOfScript(run.type);
   const isProbe = operation === 'monitor' && intervalMs === 0;
   if (operation === 'monitor' && !isProbe && systemctl !== undefined && isSingleUnit(name))
-    return { ...script, procedure: (context) => monitorWithUnit(script, context, systemctl, name) };
+    return {
+      ...script,
+      procedure: (context) => monitorWithUnit(script, { context, name, unitDirectory }, systemctl),
+    };
   if (!isProbe && operation !== 'start' && operation !== 'stop') return script;
   const runScript = async (context: ProcedureContext) => {
     prolongStop({ run, context });
@@ -75,10 +79,10 @@ export function withScriptPermits(run: AgentRun, host: InvocationHost, script: I
  */
 async function monitorWithUnit(
   script: Invocation,
-  context: ProcedureContext,
+  operation: Pick<UnitOperation, 'context' | 'name' | 'unitDirectory'>,
   systemctl: string,
-  name: string,
 ): Promise<ProcedureReport> {
+  const { context, name } = operation;
   const report = await context.execute(script.args, { isRepeatable: true });
   if (report.code !== 0) return report;
   const tree = await sessionOf(context, systemctl, Math.floor(context.remainingMs() / 2))
@@ -88,7 +92,9 @@ async function monitorWithUnit(
   if (tree instanceof Interruption || tree.unit.ActiveState !== 'active') return report;
   // Unlike the start of a unit, that of a script does not wait for the jobs of the parts.
   if (unitsOf(tree).some(hasJob)) return report;
-  const { rcCode, subject, problem } = verdictOf(tree);
+  const dead = await verdictOfDeadDaemon(tree.unit, operation).catch(asInterruption);
+  if (dead instanceof Interruption) return dead.report;
+  const { rcCode, subject, problem } = dead ?? verdictOf(tree);
   if (rcCode === OCF.ok || rcCode === OCF.degraded) return { ...report, mainPid: watchedProcessOf(tree) };
   return { ...report, code: LSB_UNKNOWN, exitReason: problem ?? `${subject.name} is not running` };
 }

@@ -4,6 +4,7 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import { reloadSoon } from './daemon-reload.ts';
 import { hasLoadedDropIn, removeDropIn, writeDropIn } from './drop-in.ts';
 import { isBeingInstalled, isPackageManagerRunning } from './package-manager.ts';
+import { isEmptyScriptUnit, verdictOfDeadDaemon } from './script-daemon.ts';
 import { delayOf, isUnfinished, restoreRefusals, STOP, urgeStop } from './stop-jobs.ts';
 import {
   elapsedMsOf,
@@ -19,6 +20,7 @@ import { invalidUnitCheck, unansweredCheck } from './unit-checks.ts';
 import { guardedNames } from './unit-guard.ts';
 import { isPastHalfTime, type UnitOperation } from './unit-operation.ts';
 import {
+  activeForMs,
   hasJob,
   isDown,
   isEnding,
@@ -156,25 +158,26 @@ async function awaitAnswer(operation: UnitOperation, started: UnitOutcome): Prom
     if (latest === undefined) return outcome;
     problem = problemToReport(problem, latest, availableMs);
     await session.pause(problem);
-    outcome = outcomeOfStart(await session.read(name));
+    outcome = await outcomeOfStart(operation, await session.read(name));
     if (outcome.rcCode !== OCF.ok) return outcome;
   }
 }
 
-async function activate({ name, session }: UnitOperation, command: string): Promise<UnitOutcome> {
+async function activate(operation: UnitOperation, command: string): Promise<UnitOutcome> {
+  const { name, session } = operation;
   const report = await session.request([command], name);
   if (isRefusal(report)) return outcomeOf(report);
   for (;;) {
     const tree = await session.read(name);
     // systemctl does not wait for the parts of a wrapper, unless they are ordered before it.
     const starting = servingUnits(tree).find(hasJob);
-    if (starting === undefined) return { ...outcomeOfStart(tree), stderr: report.stderr };
+    if (starting === undefined) return { ...(await outcomeOfStart(operation, tree)), stderr: report.stderr };
     await session.pause(`${starting.name} is still starting`);
   }
 }
 
-function outcomeOfStart(tree: UnitTree): UnitOutcome {
-  const verdict = verdictOf(tree);
+async function outcomeOfStart(operation: UnitOperation, tree: UnitTree): Promise<UnitOutcome> {
+  const verdict = (await verdictOfDeadDaemon(tree.unit, operation)) ?? verdictOf(tree);
   if (verdict.rcCode === OCF.ok || verdict.rcCode === OCF.degraded)
     return { rcCode: OCF.ok, mainPid: watchedProcessOf(tree) };
   // systemd forgets an inactive unit at once, and with it which of the two it was.
@@ -279,7 +282,7 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
     const tree = await session.read(name);
     const mainPid = watchedProcessOf(tree);
     const units = servingUnits(tree);
-    if (units.some(isEnding)) endingSinceMs ??= performance.now();
+    if (units.some(isEnding) || isEmptyScriptUnit(tree.unit)) endingSinceMs ??= performance.now();
     const isOverdue = endingSinceMs !== undefined && performance.now() - endingSinceMs > ENDING_MS;
     // A failed unit appears to run for a moment, and one that is being restarted by hand appears to be stopped.
     const isExiting = context.isSettling(mainPid) && !units.every(isDown) && !isOverdue;
@@ -289,7 +292,9 @@ async function monitor(operation: UnitOperation): Promise<UnitOutcome> {
       continue;
     }
     if (run.intervalMs === 0 && isTimer(tree.unit)) await catchUpRecord(operation);
-    const verdict = (run.intervalMs === 0 ? probeVerdictOf : verdictOf)(withoutOthers(operation, tree));
+    const verdict =
+      (await verdictOfDeadDaemon(tree.unit, operation)) ??
+      (run.intervalMs === 0 ? probeVerdictOf : verdictOf)(withoutOthers(operation, tree));
     // A unit that was found running may be restarted, as by a package's script. No stop follows a probe that finds none.
     const isRunning = verdict.rcCode === OCF.ok || verdict.rcCode === OCF.degraded;
     if (isRunning || run.intervalMs === 0) {
@@ -318,10 +323,6 @@ function isStoppedByRequest(tree: UnitTree): boolean {
   return servingUnits(tree).some(
     (each) => each.ActiveState === 'inactive' || (each.ActiveState === 'deactivating' && hasJob(each)),
   );
-}
-
-function activeForMs({ ActiveEnterTimestampMonotonic }: UnitProperties): number {
-  return Number(process.hrtime.bigint() / 1_000_000n) - Number(ActiveEnterTimestampMonotonic) / 1000;
 }
 
 function namesOf(units: readonly UnitProperties[]): string[] {

@@ -11,6 +11,7 @@ const PROPERTIES = [
   'ControlGroup',
   'DropInPaths',
   'FragmentPath',
+  'SourcePath',
   'ConditionResult',
   'ConditionTimestampMonotonic',
   'Result',
@@ -163,6 +164,10 @@ export function hasJob({ Job }: UnitProperties): boolean {
 /** Whether the service has exited by itself, and systemd is cleaning up after it. That may take minutes. */
 export function isEnding(unit: UnitProperties): boolean {
   return unit.ActiveState === 'deactivating' && !hasJob(unit);
+}
+
+export function activeForMs({ ActiveEnterTimestampMonotonic }: UnitProperties): number {
+  return Number(process.hrtime.bigint() / 1_000_000n) - Number(ActiveEnterTimestampMonotonic) / 1000;
 }
 
 const SPAN_UNITS_MS: Readonly<Record<string, number>> = {
