@@ -6,7 +6,8 @@ import {
   serverCommandOf,
   type UnitProperties,
 } from '@holdfast/executor';
-import { BIND_FILES, MYSQL_FILES, stockServerOf } from './stock-agents.ts';
+import { hasKnownFiles, serverFilesOf } from './server-files.ts';
+import { stockServerOf } from './stock-agents.ts';
 import type { Subject } from './subjects.ts';
 
 /*
@@ -16,23 +17,11 @@ import type { Subject } from './subjects.ts';
 /** The servers whose test loads all that their start does. */
 const FULLY_TESTED = /^(?:nginx|haproxy|apache2?ctl|httpd)$/;
 
-const BY_PROGRAM: Readonly<Record<string, (args: readonly string[]) => readonly string[]>> = {
-  mariadbd: () => MYSQL_FILES,
-  mysqld: () => MYSQL_FILES,
-  named: () => BIND_FILES,
-  prometheus: () => ['/etc/prometheus/prometheus.yml'],
-  smbd: () => ['/etc/samba/smb.conf'],
-  postmulti: () => ['/etc/postfix/*.cf'],
-  'avahi-daemon': () => ['/etc/avahi/avahi-daemon.conf'],
-  pg_ctlcluster: (args) => {
-    const [, version, name] = /(?:^| )(\d+(?:\.\d)?)[- ](\S+) start/.exec(args.join(' ')) ?? [];
-    return version === undefined ? [] : [`/etc/postgresql/${version}/${name}`];
-  },
-};
-
 export interface UntestedFiles {
   /** The patterns of the configuration files. */
   readonly configuration: readonly string[];
+  /** The files in which dpkg lists further configuration files. */
+  readonly packageLists: readonly string[];
   /** Further files that a start reads. Their content may differ, as it does during an upgrade. */
   readonly needed: readonly string[];
   /** Its processes on this host. They show which programs a wrapper or a script has started. */
@@ -44,11 +33,13 @@ export function untestedFiles(
   { agent, test, parameters }: Subject,
   units: readonly UnitProperties[],
 ): UntestedFiles {
-  if (!test.isEnabled || test.command !== undefined) return { configuration: [], needed: [], processes: [] };
+  if (!test.isEnabled || test.command !== undefined)
+    return { configuration: [], packageLists: [], needed: [], processes: [] };
   const server = stockServerOf(agent);
   const ofAgent = server?.configuration?.(parameters ?? {}) ?? [];
   return {
     configuration: [...new Set([...ofAgent, ...units.flatMap(configurationOf)])],
+    packageLists: units.flatMap(packageListOf),
     needed: [
       ...(server?.needed?.(parameters ?? {}) ?? []),
       ...units.flatMap((unit) => neededFiles(unit, []).map(({ path }) => path)),
@@ -58,13 +49,18 @@ export function untestedFiles(
 }
 
 function configurationOf(unit: UnitProperties): string[] {
-  const [program, ...args] = serverCommandOf(unit);
-  const name = basename(program ?? '');
-  if (program === undefined || FULLY_TESTED.test(name)) return [];
-  const usual = [`/etc/${name}.conf`, `/etc/${name}d.conf`, `/etc/${name}/*.conf`];
-  return [
-    ...(Object.hasOwn(BY_PROGRAM, name) ? (BY_PROGRAM[name]?.(args) ?? []) : usual),
-    ...args.flatMap((each) => /(?:^|=)(\/etc\/[\w./@+-]+)$/.exec(each)?.[1] ?? []),
-    ...environmentFilesOf(unit).map(({ path }) => path),
-  ];
+  if (!isUntested(unit)) return [];
+  return [...serverFilesOf(serverCommandOf(unit)), ...environmentFilesOf(unit).map(({ path }) => path)];
+}
+
+/** A program may read files that its command does not name. Debian usually names a unit after its package. */
+function packageListOf(unit: UnitProperties): string[] {
+  const [, name] = /^(?:\/usr)?\/lib\/systemd\/system\/(.+?)@?\.service$/.exec(unit.FragmentPath) ?? [];
+  const isNeeded = name !== undefined && isUntested(unit) && !hasKnownFiles(serverCommandOf(unit)[0] ?? '');
+  return isNeeded ? [`/var/lib/dpkg/info/${name}.conffiles`] : [];
+}
+
+function isUntested(unit: UnitProperties): boolean {
+  const [program] = serverCommandOf(unit);
+  return program !== undefined && !FULLY_TESTED.test(basename(program));
 }

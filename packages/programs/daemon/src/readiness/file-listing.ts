@@ -25,6 +25,10 @@ const LITTER = new RegExp(
   ].join('|')})$`,
 );
 
+/** The files of a package that other programs read, and that cannot keep its unit from starting. */
+const NOT_THE_SERVERS =
+  /\/etc\/(?:init|init\.d|sv|systemd|cron\.\w+|logrotate\.d|logcheck|rsyslog\.d|ufw|network|ppp|bash_completion\.d)\//;
+
 /** What is compared for a resource. */
 export interface FileSet extends UntestedFiles {
   readonly id: string;
@@ -103,7 +107,7 @@ export class FileLister {
         ? await listing(patterns.filter((each) => each.startsWith('/')))
         : `same-files: "${invalid}" is not an absolute path`;
     const unit = await listing(unitPathsOf(set.units));
-    const configuration = await listing(set.configuration);
+    const configuration = await listing([...set.configuration, ...(await packagedFiles(set.packageLists))]);
     this.#contents.set(set.id, contents);
     const paths = [...set.needed];
     for (const { path } of typeof configuration === 'string' ? [] : configuration) {
@@ -168,6 +172,12 @@ async function orProblem(list: () => Promise<Entry[]>): Promise<Listing> {
     const { message } = error as Error;
     return error instanceof RangeError ? message : `a file cannot be compared: ${message}`;
   }
+}
+
+async function packagedFiles(lists: readonly string[]): Promise<string[]> {
+  const paths: string[] = [];
+  for (const list of lists) paths.push(...((await readStart(list))?.match(/^\/.*/gm) ?? []));
+  return paths.filter((path) => !NOT_THE_SERVERS.test(path));
 }
 
 /** The files of packages are left out, because they differ for as long as a rolling upgrade takes. */

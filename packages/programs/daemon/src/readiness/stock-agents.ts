@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { BIND_FILES, MYSQL_FILES, serverFilesOf } from './server-files.ts';
 
 /*
  * The `validate-all` action of most agents of the resource-agents project looks only for the server's program and its
@@ -8,7 +9,7 @@ import { dirname } from 'node:path';
 type Parameters = Readonly<Record<string, string>>;
 
 interface StockServer {
-  /** Returns the command that loads the configuration as the agent's start would. It replaces `validate-all`. */
+  /** Returns the command that tests the configuration with which the agent would start. It replaces `validate-all`. */
   readonly test?: (parameters: Parameters) => readonly string[];
   /** Returns the configuration files that no test covers, as patterns. */
   readonly configuration?: (parameters: Parameters) => readonly string[];
@@ -40,11 +41,18 @@ for program in "$1" /usr/sbin/httpd2 /usr/sbin/apache2 /usr/sbin/httpd; do
   [ -f "$program" ] && [ -x "$program" ] && exec "$program" -DSTATUS $2 -t \${3:+-f "$3"}
 done
 echo "the program \${1:-/usr/sbin/apache2} does not exist"; exit 1`;
+/** The agent's own validation hides why `postfix check` has failed, which it does without the virtual IP. */
+const POSTFIX = `[ -x "$1" ] || { echo "the program $1 does not exist"; exit 1; }
+for path in $(postconf -c "$2" -xh queue_directory data_directory); do
+  [ -d "$path" ] || { echo "the directory $path does not exist"; exit 1; }
+done
+exec postmap -c "$2" -q key static:value`;
+/** The agent's own validation takes its default program, `rsync`, for a path, and so always fails. */
+const RSYNCD = `command -v "\${1:-rsync}" > /dev/null || { echo "the program \${1:-/usr/bin/rsync} does not exist"; exit 1; }
+[ -f "$2" ] || { echo "the file $2 does not exist"; exit 1; }
+grep -v '^#' "$2" | grep -q 'pid file' || { echo "$2 lacks the setting 'pid file'"; exit 1; }`;
 
 const script = (text: string, ...args: readonly string[]) => ['/bin/sh', '-c', text, 'sh', ...args];
-
-export const MYSQL_FILES = ['/etc/mysql/my.cnf', '/etc/mysql/*.d/*.cnf', '/etc/my.cnf', '/etc/my.cnf.d'];
-export const BIND_FILES = ['/etc/bind/named.conf*', '/etc/named.conf'];
 
 const mysql: StockServer = {
   configuration: ({ config }) => (config ? [config, ...MYSQL_FILES] : MYSQL_FILES),
@@ -72,19 +80,28 @@ const SERVERS: Readonly<Record<string, StockServer>> = {
     },
   },
   postfix: {
-    configuration: ({ config_dir = '/etc/postfix' }) => [`${config_dir}/*.cf`],
+    test: ({ binary, config_dir }) =>
+      script(POSTFIX, binary || '/usr/sbin/postfix', config_dir || '/etc/postfix'),
+    configuration: ({ config_dir }) => [`${config_dir || '/etc/postfix'}/*.cf`],
     needed: () => ['/usr/lib/postfix/sbin/master', '/usr/libexec/postfix/master'],
   },
   named: {
     configuration: ({ named_config, named_rootdir = '' }) =>
       [...(named_config ? [named_config] : []), ...BIND_FILES].map((each) => `${named_rootdir}${each}`),
   },
-  rsyncd: { configuration: ({ conffile = '/etc/rsyncd.conf' }) => [conffile] },
+  rsyncd: {
+    test: ({ binpath = '', conffile }) => script(RSYNCD, binpath, conffile || '/etc/rsyncd.conf'),
+    configuration: ({ conffile }) => [conffile || '/etc/rsyncd.conf'],
+  },
+  anything: {
+    configuration: ({ binfile, cmdline_options = '' }) =>
+      binfile ? serverFilesOf([binfile, ...cmdline_options.split(/[\s"']+/)]) : [],
+  },
 };
 
 /** The agents that have no configuration besides their parameters. */
 const SELF_CONTAINED =
-  /^(?:IPaddr2?|IPv6addr|iface-.*|symlink|anything|Dummy|dummypy|Stateful|Delay|MailTo|ethmonitor)$/;
+  /^(?:IPaddr2?|IPv6addr|iface-.*|symlink|Dummy|dummypy|Stateful|Delay|MailTo|ethmonitor)$/;
 
 export function stockServerOf(agent: string): StockServer | undefined {
   const type = agent.slice(PREFIX.length);

@@ -34,7 +34,7 @@ export const NO_SUPPLIES: Supplies = {
 };
 
 const ADDRESS_AGENTS = /^(?:IPaddr2?|IPv6addr|vip|addresses)$/;
-const SERVER_AGENTS = /^(?:service|anything|postgres|mongodb|pgbouncer|pool|pgsqlms|galera)$/;
+const SERVER_AGENTS = /^(?:service|postgres|mongodb|pgbouncer|pool|pgsqlms|galera)$/;
 /** Agents that leave nothing behind that another resource could need. */
 const INERT_AGENTS = /^(?:Dummy|Stateful|Delay|MailTo|SendArp|ping|ethmonitor|tracker|track-script|drain)$/;
 

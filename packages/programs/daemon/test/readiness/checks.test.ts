@@ -9,7 +9,7 @@ import { SpawnerClient } from '../../../../adapters/executor/src/spawner/spawner
 import { unready } from '../../src/readiness/check-result.ts';
 import { untestedFiles } from '../../src/readiness/configuration-files.ts';
 import { Controls } from '../../src/readiness/controls.ts';
-import { HostChecks } from '../../src/readiness/host-checks.ts';
+import { HostChecks, type HostChecksOptions } from '../../src/readiness/host-checks.ts';
 import {
   type CheckRunners,
   checkByAgent,
@@ -18,7 +18,7 @@ import {
 } from '../../src/readiness/program-checks.ts';
 import { RecurringCheck } from '../../src/readiness/recurring-check.ts';
 import { SameFiles } from '../../src/readiness/same-files.ts';
-import { subjectsOf } from '../../src/readiness/subjects.ts';
+import { type Subjects, subjectsOf } from '../../src/readiness/subjects.ts';
 import { NO_SUPPLIES, type Supplies } from '../../src/readiness/supplies.ts';
 import { Accounts, checkUnitFiles } from '../../src/readiness/unit-files-check.ts';
 import { ConnectedServices } from '../peers/connected-services.ts';
@@ -178,6 +178,13 @@ test('a test runs in the directory and with the variables of its unit', async ()
   expect(await checkByCommand(subject, units, NO_SUPPLIES, { runner })).toBeUndefined();
 });
 
+/** Runs the test of `web` on a host that has the resources `here`. */
+async function runProgram(subjects: Subjects, here: readonly string[] = []) {
+  const options = { runner, units: { unitsOf: () => [] } } as unknown as HostChecksOptions;
+  const checks = await HostChecks.of(options, subjects, new Set(here));
+  return checks.runProgram(subjects.subjects.get('web')!);
+}
+
 describe('what starts earlier', () => {
   const WEB = 'primitive web ocf:acme:web op validate-all command="cat /opt/absent/tls/key"';
   const LINK = 'primitive first ocf:heartbeat:symlink params target=/srv/tls link=/opt/absent';
@@ -185,11 +192,7 @@ describe('what starts earlier', () => {
 
   async function stateOf(lines: readonly string[], here: readonly string[] = []) {
     const subjects = subjectsOf(readConfiguration([WEB, ...lines].join('\n')));
-    const options = { runner, units: { unitsOf: () => [] } } as unknown as Parameters<
-      typeof HostChecks.of
-    >[0];
-    const checks = await HostChecks.of(options, subjects, new Set(here));
-    return (await checks.runProgram(subjects.subjects.get('web')!))?.state;
+    return (await runProgram(subjects, here))?.state;
   }
 
   test.each([
@@ -206,6 +209,32 @@ describe('what starts earlier', () => {
     expect(await stateOf([UNKNOWN, 'group site web first'])).toBe('unready');
     expect(await stateOf([UNKNOWN, 'group site first web'], ['first'])).toBe('unready');
   });
+});
+
+describe('a failed test that names no cause', () => {
+  test.each([
+    ['group site disk web', 'unchecked'],
+    ['order o Mandatory: disk web', 'unchecked'],
+    ['', 'unready'],
+    ['group site web disk', 'unready'],
+  ])('beside a file system with "%s" is %s', async (line, state) => {
+    const subjects = subjectsOf(
+      readConfiguration(`primitive web ocf:acme:web op validate-all command=false
+primitive disk ocf:heartbeat:Filesystem params device=/dev/vdb directory=/srv/disk fstype=ext4\n${line}`),
+    );
+    expect((await runProgram(subjects))?.state).toBe(state);
+  });
+});
+
+test('rsyncd is tested as its agent starts it, whose own validation rejects the default program', async () => {
+  const rsyncd = subjectsOf(
+    readConfiguration(`primitive web ocf:heartbeat:rsyncd params binpath=sh conffile=${at('rsyncd.conf')}`),
+  );
+  expect((await runProgram(rsyncd))?.reason).toContain(`${at('rsyncd.conf')} does not exist`);
+  writeFileSync(at('rsyncd.conf'), '# pid file = /run/rsyncd.pid\n');
+  expect(await runProgram(rsyncd)).toMatchObject({ state: 'unready' });
+  writeFileSync(at('rsyncd.conf'), 'pid file = /run/rsyncd.pid\n');
+  expect(await runProgram(rsyncd)).toBeUndefined();
 });
 
 describe('a failed check', () => {
@@ -332,12 +361,41 @@ describe('equal files', () => {
       });
   });
 
+  test('include those that the agent `anything` passes to its program', () => {
+    const options = 'binfile=/usr/sbin/haproxy cmdline_options="-db -f /etc/haproxy/haproxy.cfg"';
+    expect(untestedFiles(subjectOf(`ocf:heartbeat:anything params ${options}`), []).configuration).toContain(
+      '/etc/haproxy/haproxy.cfg',
+    );
+  });
+
+  test('include the configuration files of the package of a unit', async () => {
+    const shown = `ActiveState=inactive\nFragmentPath=/lib/systemd/system/web.service
+ExecStart={ path=/usr/bin/webd ; argv[]=/usr/bin/webd ; ignore_errors=no }`;
+    const units = await readUnits(async () => shown, ['systemd:web']);
+    const files = untestedFiles(subjectOf('systemd:web'), [units?.get('web.service') as UnitProperties]);
+    expect(files.packageLists).toEqual(['/var/lib/dpkg/info/web.conffiles']);
+    const names = ['etc/shop/web.yml', 'etc/logrotate.d/web'];
+    write('web.conffiles', names.map(at).join('\n'));
+    const set = { id: 'web', sameFiles: [], units: [], ...files, packageLists: [at('web.conffiles')] };
+    const comparison = { node: 'm1', skipped: [], isPrepared: async () => false };
+    const states = [];
+    for (const name of names) {
+      const results = await new SameFiles().compare([set], comparison, (request) => {
+        write(name);
+        return new SameFiles().answer(request, () => set);
+      });
+      states.push(results?.get('web')?.state);
+    }
+    expect(states).toEqual(['unchecked', undefined]);
+  });
+
   test('include the programs that run on the active node', async () => {
     const set = {
       id: 'web',
       sameFiles: [],
       units: [],
       configuration: [],
+      packageLists: [],
       needed: [],
       processes: [process.pid],
     };
