@@ -141,7 +141,7 @@ async function judge(
     const [mine, other] = [own[part], theirs[part]];
     if (typeof mine === 'string') return unchecked(mine);
     if (typeof other === 'string') return unchecked(`on ${node}, ${other}`);
-    const difference = await differenceOf(mine, other, comparison, part === 'named');
+    const difference = await differenceOf(mine, other, comparison, part);
     return difference && as(difference);
   };
   return worstOf([
@@ -161,24 +161,29 @@ async function judge(
   ]);
 }
 
-/**
- * Returns the first lack, or else the first other difference.
- * @param needsAll whether an entry without content must exist too
- */
+/** Returns the first lack, or else the first other difference. */
 async function differenceOf(
   own: readonly Entry[],
   theirs: readonly Entry[],
   { node, skipped }: Comparison,
-  needsAll: boolean,
+  part: keyof Listings,
 ): Promise<Difference | undefined> {
+  // Elsewhere an entry without content is a directory, which counts only through its files.
+  const needsAll = part === 'named';
   const rest = new Map(own.map((each) => [each.path, each]));
   let first: Difference | undefined;
   for (const other of theirs) {
     const { path, digest } = other;
     const mine = rest.get(path);
     rest.delete(path);
-    if (mine === undefined && (needsAll || digest !== undefined) && !(await appearsLater(path, skipped)))
-      return { reason: `it lacks ${path}, which ${node} has`, isLack: true };
+    if (mine === undefined && (needsAll || digest !== undefined) && !(await appearsLater(path, skipped))) {
+      // Each node lists the files of its own units, and a wrapper may have fewer instances here.
+      const isUnused = part === 'configuration' && (await statIfAny(path).catch(() => undefined));
+      const reason = isUnused
+        ? `it does not use ${path}, which ${node} does`
+        : `it lacks ${path}, which ${node} has`;
+      return { reason, isLack: true };
+    }
     const differences = mine
       ? [contentDifference(mine, other, node), accessDifference(mine, other, node)]
       : [];

@@ -389,6 +389,19 @@ ExecStart={ path=/usr/bin/webd ; argv[]=/usr/bin/webd ; ignore_errors=no }`;
     expect(states).toEqual(['unchecked', undefined]);
   });
 
+  test('are not called missing if only the unit of the active node reads them', async () => {
+    write('instance.conf');
+    const set = { id: 'web', sameFiles: [], units: [], ...untestedFiles(subjectOf('systemd:web'), []) };
+    const comparison = { node: 'm1', skipped: [], isPrepared: async () => false };
+    const results = await new SameFiles().compare([set], comparison, (request) =>
+      new SameFiles().answer(request, () => ({ ...set, configuration: [at('instance.conf')] })),
+    );
+    expect(results?.get('web')).toEqual({
+      state: 'unchecked',
+      reason: `no test covers its configuration, and it does not use ${at('instance.conf')}, which m1 does`,
+    });
+  });
+
   test('include the programs that run on the active node', async () => {
     const set = {
       id: 'web',
