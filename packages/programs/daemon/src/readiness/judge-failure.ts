@@ -14,7 +14,7 @@ export interface Failure {
 /** Causes that no mount, address or server removes. A message in another language leaves its check without a result. */
 const LOCAL_CAUSE = new RegExp(
   [
-    'unknown (?:directive|keyword|option|variable)|invalid (?:command|value)|unexpected (?:end|")|permission denied',
+    'unknown (?:directive|keyword|option|variable|user|group)|invalid (?:command|value)|unexpected (?:end|")|permission denied',
     "(?:user|group) \\S+ (?:doesn't|does not) exi",
   ].join('|'),
   'i',

@@ -130,6 +130,10 @@ describe('validate-all', () => {
     expect(await validate(5, 'no data', MOVING)).toBe('unchecked');
   });
 
+  test('beside absent storage is a finding if it names an unknown account', async () => {
+    expect(await validate(5, 'parameter mail_owner: unknown user name value: mail2', MOVING)).toBe('unready');
+  });
+
   test('beside an absent address is a finding only if the host lacks something', async () => {
     const address = { ...NO_SUPPLIES, addresses: ['192.0.2.10'] };
     expect(await validate(6, 'the test has failed', address)).toBe('unchecked');
