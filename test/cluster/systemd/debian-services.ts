@@ -19,8 +19,8 @@ export interface DebianService {
   readonly client: string;
 }
 
-const GARBAGE = 'echo "no such { setting" > $file';
-const curl = (target: string) => `curl --noproxy '*' -sf -m 1 http://$ip${target}`;
+export const GARBAGE = 'echo "no such { setting" > $file';
+export const curl = (target: string) => `curl --noproxy '*' -sf -m 1 http://$ip${target}`;
 const dig = (query: string) => `dig +short +time=1 +tries=1 @$ip ${query} | grep '^[0-9]'`;
 
 /** The services of the system tier: a wrapper, a forking unit, and a simple one that forbids SIGKILL. */

@@ -157,17 +157,24 @@ describe.skipIf(reason).each(Object.entries(CLASSES))(
             console.log(
               ['survey', kind, name, unit, state, isServed ? 'served' : 'down', reason].join(' | '),
             );
+          const correct = rows.filter(({ isDrifted }) => !isDrifted || name.startsWith('nothing'));
           expect({
             falseAlarms: rows.filter(
               ({ state, isServed }) => isServed && ['unready', 'ahead'].includes(state),
             ),
             falsePromises: rows.filter(({ state, isServed }) => !isServed && state === 'ready'),
-            downOnCorrectHost: rows.filter(
-              (each) => !each.isServed && (!each.isDrifted || name.startsWith('nothing')),
-            ),
-          }).toEqual({ falseAlarms: [], falsePromises: [], downOnCorrectHost: [] });
+            downOnCorrectHost: correct.filter(({ isServed }) => !isServed),
+            findingsOnCorrectHost: correct.filter(({ state }) => state !== 'ready'),
+          }).toEqual({
+            falseAlarms: [],
+            falsePromises: [],
+            downOnCorrectHost: [],
+            findingsOnCorrectHost: [],
+          });
         } finally {
           await onStandby(({ unit }) => `rm -f $file $file.bak; cp -a /root/${unit} $file`);
+          // As a reinstallation would. The instances of PostgreSQL are generated only while its program exists.
+          await m2.type('systemctl daemon-reload');
           await m1.type('holdfast configure node m1 attributes standby=off; holdfast resource cleanup; true');
           await serveOnM1();
         }

@@ -1,9 +1,10 @@
 import { POSTGRES_VERSION } from '../../harness/postgres-version.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
-import { COMMON_SERVICES, type DebianService, FURTHER_SERVICES } from './debian-services.ts';
+import { COMMON_SERVICES, curl, type DebianService, FURTHER_SERVICES, GARBAGE } from './debian-services.ts';
 
 /** One of Debian's services, set up to run beside all the others behind an address and a mount. */
-export interface SurveyedService extends DebianService {
+export interface SurveyedService
+  extends Pick<DebianService, 'unit' | 'setUp' | 'file' | 'damage' | 'client'> {
   /** The server's program. */
   readonly program: string;
   /** A file that its configuration names. @default none */
@@ -47,6 +48,8 @@ const RECIPES: Readonly<Record<string, Partial<SurveyedService> & Pick<SurveyedS
   },
   haproxy: {
     program: '/usr/sbin/haproxy',
+    agent:
+      'ocf:heartbeat:anything params binfile=/usr/sbin/haproxy cmdline_options="-db -f /etc/haproxy/haproxy.cfg"',
     named: '/etc/ssl/haproxy.pem',
     setUp: `${certificate('/etc/ssl/haproxy.pem')}
       sed -i 's|bind :80|bind ${VIRTUAL_IP}:9443 ssl crt /etc/ssl/haproxy.pem|' /etc/haproxy/haproxy.cfg`,
@@ -98,12 +101,66 @@ const RECIPES: Readonly<Record<string, Partial<SurveyedService> & Pick<SurveyedS
   memcached: { program: '/usr/bin/memcached' },
   smbd: { program: '/usr/sbin/smbd' },
   stayrtr: { program: '/usr/bin/stayrtr', named: '/etc/roas.json' },
+  'avahi-daemon': { program: '/usr/sbin/avahi-daemon' },
 };
 
+/** The services that no other test runs. */
+const OWN_SERVICES: readonly SurveyedService[] = [
+  {
+    unit: 'pgbouncer',
+    program: '/usr/sbin/pgbouncer',
+    named: '/etc/pgbouncer/userlist.txt',
+    setUp: `echo '"postgres" ""' > /etc/pgbouncer/userlist.txt
+      printf '%s\\n' 'listen_addr = ${VIRTUAL_IP}' 'auth_type = trust' 'admin_users = postgres' \\
+        >> /etc/pgbouncer/pgbouncer.ini`,
+    file: '/etc/pgbouncer/pgbouncer.ini',
+    damage: GARBAGE,
+    client: `${POSTGRES}/psql "host=$ip port=6432 user=postgres dbname=pgbouncer connect_timeout=2" -c 'show version'`,
+  },
+  {
+    unit: 'prometheus-alertmanager',
+    program: '/usr/bin/prometheus-alertmanager',
+    setUp: 'echo ARGS=--cluster.listen-address= > /etc/default/prometheus-alertmanager',
+    file: '/etc/prometheus/alertmanager.yml',
+    damage: GARBAGE,
+    client: curl(':9093/api/v2/status'),
+  },
+  {
+    unit: 'ssh',
+    program: '/usr/sbin/sshd',
+    named: '/etc/ssh/shop_key',
+    setUp: `ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/shop_key
+      printf '%s\\n' 'ListenAddress ${VIRTUAL_IP}' 'HostKey /etc/ssh/shop_key' > /etc/ssh/sshd_config.d/shop.conf`,
+    file: '/etc/ssh/sshd_config',
+    damage: GARBAGE,
+    client: 'ssh-keyscan -T 2 -t ed25519 $ip | grep ssh-ed25519',
+  },
+  {
+    unit: 'etcd',
+    program: '/usr/bin/etcd',
+    setUp: `printf 'ETCD_%s_CLIENT_URLS=http://${VIRTUAL_IP}:2379\\n' LISTEN ADVERTISE >> /etc/default/etcd`,
+    file: '/etc/default/etcd',
+    damage: 'echo DAEMON_ARGS=--no-such-setting >> $file',
+    client: curl(':2379/health'),
+  },
+  {
+    unit: 'docker-registry',
+    program: '/usr/bin/docker-registry',
+    named: '/etc/ssl/registry.pem',
+    setUp: `${certificate('/etc/ssl/registry.pem')}; chown docker-registry /etc/ssl/registry.pem
+      printf '%s\\n' 'version: 0.1' 'storage: { filesystem: { rootdirectory: /var/lib/docker-registry } }' 'http:' \\
+        '  addr: ${VIRTUAL_IP}:5000' '  tls: { certificate: /etc/ssl/registry.pem, key: /etc/ssl/registry.pem }' \\
+        > /etc/docker/registry/config.yml`,
+    file: '/etc/docker/registry/config.yml',
+    damage: GARBAGE,
+    client: page(5000),
+  },
+];
+
 export const SURVEYED_SERVICES: readonly SurveyedService[] = [
-  ...COMMON_SERVICES,
-  ...FURTHER_SERVICES,
-].flatMap((service) => {
-  const recipe = RECIPES[service.unit];
-  return recipe ? { ...service, ...recipe, setUp: `${service.setUp ?? ''}\n${recipe.setUp ?? ''}` } : [];
-});
+  ...[...COMMON_SERVICES, ...FURTHER_SERVICES].flatMap((service) => {
+    const recipe = RECIPES[service.unit];
+    return recipe ? { ...service, ...recipe, setUp: `${service.setUp ?? ''}\n${recipe.setUp ?? ''}` } : [];
+  }),
+  ...OWN_SERVICES,
+];
