@@ -145,7 +145,7 @@ test('reports downtime for a resource that stops immediately but starts only aft
   expect(reported(WEB, AT('n2'))).toEqual([['web stops on n1 and starts on n2', false]]);
 });
 
-/** Returns the cluster in maintenance, where monitors are cancelled, after the processes of some resources have exited. */
+/** Returns the cluster in maintenance, where monitors are cancelled, after some resources have exited on n1. */
 function exitedInMaintenance(statements: readonly string[], ids: readonly string[]): ClusterInformation {
   const { status, ...rest } = running(...statements);
   const nodes = status.nodes.map((node) => ({

@@ -24,7 +24,7 @@ export interface ResourceHistory {
     /** Set if a changed private parameter counts like any other. Pacemaker's simulations of files ignore one. */
     readonly privateCounts?: true;
   };
-  /** Set if a process of the instance has exited while no monitor ran. The policy engine ignores it. Not part of the CIB. */
+  /** Set if a process of the instance has exited while no monitor ran. Placement ignores it. Not part of the CIB. */
   readonly exited?: true;
   /** Set if a transition has cleared the failure of a monitor, and that monitor still fails. Not part of the CIB. */
   readonly failsAgain?: true;
