@@ -61,7 +61,7 @@ import {
 } from './rewind.ts';
 import { announcePeer, notePeers } from './secure-replication.ts';
 import { damageInLog, endOfServerLog, UNTRANSLATED } from './server-log.ts';
-import { becomeStandby, isStandby, readServerStatus } from './server-status.ts';
+import { becomeStandby, isReady, isStandby, readServerStatus } from './server-status.ts';
 import { maintainTls } from './server-tls.ts';
 import { applyShared, writePassword } from './shared-configuration.ts';
 import { answersQueries, configuredValue, logOf, startServer } from './start-server.ts';
@@ -422,11 +422,16 @@ async function startStandby(
   resetRecoveryProgress(context);
   if (postmasterPid(pgdata) === undefined) await startServer(context, overrides);
   for (let missing = 0; missing < 10; await pause(PAUSE_MS)) {
+    const wasReady = isReady(context);
     if (await answersQueries(context)) return { kind: 'running' };
     // Wait as long as the server lives: recovery may take long, and may need WAL that the primary has written since.
     missing = postmasterPid(pgdata) === undefined ? missing + 1 : 0;
     const now = await readClusterView(context).catch(() => view);
     followed = followWhileDown(reloadedContext(PARAMETERS, context), now, followed);
+    if (now !== view && wasReady && missing === 0) {
+      await reportNoSessions(context, now).catch(() => undefined);
+      continue;
+    }
     const isLong = performance.now() - startMs > LONG_RECOVERY_MS;
     // Keep the final position that a demotion has reported, because a promotion may be relying on it.
     if (now === view || (now.own?.cutAt !== undefined && !isLong)) continue;
@@ -437,6 +442,20 @@ async function startStandby(
   if (overrides.length === 0 && !/^(C|POSIX|en)?([._]|$)/.test(await configuredValue(context, 'lc_messages')))
     return startStandby(context, view, [UNTRANSLATED]);
   return { kind: 'damaged', damage: damageInLog(log, logged) };
+}
+
+/** Tells a standby that is waiting for this server's WAL that none will come. */
+async function reportNoSessions(context: Context, view: ClusterView): Promise<void> {
+  const { position, shown, cutAt, verified } = view.own ?? {};
+  // Until the next promotion, the final position of a demotion can still prove that a standby has every commit.
+  const isFinal = position && shown && cutAt !== undefined && cutAt === view.record?.revision;
+  await view.board.setPromotionScore(undefined);
+  await publishReport(view, {
+    role: 'stopped',
+    atMs: Date.now(),
+    trouble: `the server has started, but opens no session; see ${logOf(context)}`,
+    ...(isFinal && { position, shown, cutAt, stalled: true, ...(verified && { verified }) }),
+  });
 }
 
 /** Points a server that is still in recovery at the primary. Returns the current settings as JSON. */

@@ -17,16 +17,31 @@ export async function chooseAmong(
   preferred: readonly string[] = [],
 ): Promise<Election> {
   const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
-  const choice = replication.chooseCopy({
+  // Also expect nodes known only from their slots. If the record was deleted, one may have been the primary.
+  const expected = record ? [] : [...(await board.expectedNodes(reports)), ...absentMembers(reports)];
+  const choose = (some: readonly replication.CopyReport[]) =>
+    replication.chooseCopy({
+      record,
+      // A standby's position includes the WAL that it is still replaying, and another can fetch that WAL meanwhile.
+      reports: some.map(({ applying: _applying, ...report }) => report),
+      expected,
+      acceptsLoss: acceptedLoss(context),
+      preferred,
+    });
+  const first = choose(reports);
+  // The position of a broken server can prove that another has everything. If it is ahead, it counts as lost.
+  const isOutOfReach =
+    first.kind === 'chosen' && reports.some((each) => each.node === first.node && isBroken(each));
+  return {
     record,
-    // A standby's position includes the WAL that it is still replaying, and another can fetch that WAL meanwhile.
-    reports: reports.map(({ applying: _applying, ...report }) => report),
-    // Also expect nodes known only from their slots. If the record was deleted, one may have been the primary.
-    expected: record ? [] : [...(await board.expectedNodes(reports)), ...absentMembers(reports)],
-    acceptsLoss: acceptedLoss(context),
-    preferred,
-  });
-  return { record, reports, choice };
+    reports,
+    choice: isOutOfReach ? choose(reports.filter((each) => !isBroken(each))) : first,
+  };
+}
+
+/** Returns true for an instance that can send no WAL, and is not about to. */
+export function isBroken({ role, recovering }: replication.CopyReport): boolean {
+  return role === 'stopped' && !recovering;
 }
 
 /** Returns true if a standby has not yet reported its final position, which may change the choice. */

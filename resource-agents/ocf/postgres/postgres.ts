@@ -39,7 +39,7 @@ import { maintainTls } from './server-tls.ts';
 import { setup } from './setup.ts';
 import { applyShared } from './shared-configuration.ts';
 import { stopPrimary } from './stop-primary.ts';
-import { cleanShutdownOf, wakeStoppedPrimary } from './stopped-primary.ts';
+import { cleanShutdownOf, noteAnswer, wakeStoppedPrimary } from './stopped-primary.ts';
 
 /** Maximum length of an `application_name`. PostgreSQL truncates longer ones. */
 const MAX_NAME_LENGTH = 63;
@@ -113,6 +113,7 @@ export const postgres = defineAgent({
     // Skip the query when verifying another action, which has just changed the server and has little time.
     if (context.operation !== 'monitor') return isStandby(context) ? 'running' : 'promoted';
     const facts = await statusOrFailure(context);
+    noteAnswer(context, true);
     if (typeof facts === 'string') {
       if (isRecurring(context)) await applyShared(context, false);
       if (isRecurring(context)) await reportUnverified(context, facts);
@@ -222,6 +223,7 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | string>
     }, context.remainingMs / 2);
   if (facts) return facts;
   if (isRecurring(context)) await reportServerDown(context, 'the server is not responding');
+  await bestEffort(context, async () => noteAnswer(context, false));
   failWhileRunning(problem);
 }
 

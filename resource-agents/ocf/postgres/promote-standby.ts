@@ -7,7 +7,7 @@ import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, startBringUp, stopBringUp } from './bring-up.ts';
 import { addressOf, type ClusterView, connectionTo, readClusterView, slotsOf } from './cluster-view.ts';
 import { pgdataFullReason } from './data-files.ts';
-import { chooseAmong, type Election, hasPendingReports, refusalText } from './election.ts';
+import { chooseAmong, type Election, hasPendingReports, isBroken, refusalText } from './election.ts';
 import { nextTimeline, prepareTimeline, withReserved } from './new-timeline.ts';
 import { type Context, ownNode } from './parameters.ts';
 import { initialStandbyNames, PRIMARY_SCORE } from './reconcile-primary.ts';
@@ -16,6 +16,8 @@ import { awaitReplay } from './replay-backlog.ts';
 import { isStandby, positionOf, query, readServerStatus, type ServerStatus } from './server-status.ts';
 import { isWaitingForPromotion, resumePrimary } from './stopped-primary.ts';
 import { formatPosition, newestTimeline, newestTimelineStart } from './wal-position.ts';
+
+type WonElection = Election & { readonly choice: { readonly kind: 'chosen' } };
 
 /** Time to wait for the reports of the other nodes. */
 const REPORT_WAIT_MS = 5000;
@@ -61,17 +63,8 @@ export async function promoteStandby(context: Context): Promise<void> {
     );
   }
   await finishReplay(context, before, facts);
-  const election = await elect(context, board, node);
+  const election = await electAndCatchUp(context, board, node);
   const { record, choice } = election;
-  if (choice.kind === 'refused') {
-    if (choice.why === 'recovering') await deferPromotion(board, replication.refusalReason(choice));
-    await board.setPromotionScore(undefined);
-    throw new AgentError(refusalText(election) ?? '');
-  }
-  if (choice.node !== node) {
-    await fetchFrom(context, await readClusterView(context), election);
-    await finishReplay(context, { board, record }, await readServerStatus(context));
-  }
   const { pgdata } = context.parameters;
   const known = [record?.since, ...election.reports.map(({ position }) => position)];
   const timeline = nextTimeline(newestTimeline(pgdata), facts.system, known);
@@ -119,6 +112,36 @@ export async function promoteStandby(context: Context): Promise<void> {
     timelineStart &&
       board.writeRecord(promoted, { ...promoted, revision: promoted.revision + 1, since: timelineStart }),
   ]);
+}
+
+/**
+ * Brings this standby level with the instance that is furthest ahead. If that one fails meanwhile, the choice is made
+ * again without it, so that the usual rule decides whether its WAL is needed. @throws AgentError
+ */
+async function electAndCatchUp(
+  context: Context,
+  board: ReplicationBoard,
+  node: string,
+): Promise<WonElection> {
+  for (let hasLostSource = false; ; hasLostSource = true) {
+    const election = await elect(context, board, node);
+    const { record, choice } = election;
+    if (choice.kind === 'refused') {
+      // The failure of another instance must not count against this one.
+      const awaitsRepair = hasLostSource || election.reports.some((each) => each.position && isBroken(each));
+      if (choice.why === 'recovering' || awaitsRepair)
+        await deferPromotion(board, replication.refusalReason(choice));
+      await board.setPromotionScore(undefined);
+      throw new AgentError(refusalText(election) ?? '');
+    }
+    if (choice.node === node) return { ...election, choice };
+    const hasFetched = await fetchFrom(context, await readClusterView(context), { ...election, choice });
+    const facts = await (hasFetched
+      ? readServerStatus(context)
+      : stopWalReceiver(context, { board, record }));
+    await finishReplay(context, { board, record }, facts);
+    if (hasFetched) return { ...election, choice };
+  }
 }
 
 /** Defers the promotion if the replay takes long. Once `pg_promote` has been called, it can only succeed or fail. */
@@ -182,22 +205,34 @@ async function elect(context: Context, board: ReplicationBoard, node: string): P
 function isSettled(election: Election): boolean {
   const { choice, reports } = election;
   if (choice.kind === 'refused') return false;
-  return choice.mayLose || reports.some(({ verified }) => verified) || !hasPendingReports(election);
+  const hasLastPrimary = reports.some((each) => each.verified && !isBroken(each));
+  return choice.mayLose || hasLastPrimary || !hasPendingReports(election);
 }
 
-/** Streams from the standby that is furthest ahead until caught up. @throws AgentError on timeout */
-async function fetchFrom(context: Context, view: ClusterView, { choice, reports }: Election): Promise<void> {
-  if (choice.kind === 'refused') return;
-  const ahead = reports.find((each) => each.node === choice.node)?.position ?? {};
-  context.log('info', `${choice.node} is further ahead; fetching the missing WAL from it`);
-  changeSettings(context, {
-    primary_conninfo: connectionTo(context, view, choice.node),
-    primary_slot_name: '',
-  });
-  const hasCaughtUp = await context.waitUntil(async () => {
+/**
+ * Streams from the instance that is furthest ahead until caught up. Returns false if that instance has failed or left.
+ * @throws AgentError on timeout
+ */
+async function fetchFrom(
+  context: Context,
+  view: ClusterView,
+  { choice: { node: source }, reports }: WonElection,
+): Promise<boolean> {
+  let report = reports.find(({ node }) => node === source);
+  const ahead = report?.position ?? {};
+  context.log('info', `${source} is further ahead; fetching the missing WAL from it`);
+  changeSettings(context, { primary_conninfo: connectionTo(context, view, source), primary_slot_name: '' });
+  let hasCaughtUp = false;
+  const hasEnded = await context.waitUntil(async () => {
     const own = positionOf(context, await readServerStatus(context));
-    return own !== undefined && ['same', 'ahead'].includes(replication.compareData(own, ahead));
+    hasCaughtUp = own !== undefined && ['same', 'ahead'].includes(replication.compareData(own, ahead));
+    if (hasCaughtUp) return true;
+    report = (await view.board.reports()).find(({ node }) => node === source);
+    return report === undefined || isBroken(report);
   }, FETCH_MS);
-  if (!hasCaughtUp)
-    throw new AgentError(`this standby is missing commits and cannot fetch them from ${choice.node}`);
+  if (hasEnded) return hasCaughtUp;
+  // Only a server that accepts connections reports its address. One that is slow to start has not failed.
+  if (report?.address === undefined)
+    await deferPromotion(view.board, `${source} is further ahead, and is still starting`);
+  throw new AgentError(`this standby is missing commits and cannot fetch them from ${source}`);
 }

@@ -40,7 +40,7 @@ import { changeSettingsLocked, streamLock } from './settings-locks.ts';
 import { isOnOtherTimeline } from './wal-position.ts';
 
 /**
- * Promotion scores. A cleanly stopped primary ranks first. A `whole` standby has or can fetch every commit, and one
+ * Promotion scores. A cleanly stopped primary ranks first, unless it had failed. A `whole` standby has or can fetch every commit, and one
  * that is `behind` may lack some. A `tight` one has a nearly full disk or cannot serve the clients, so it comes last.
  */
 export const SCORE = { stoppedPrimary: 101, whole: 100, behind: 20, tight: 5 } as const;

@@ -61,7 +61,10 @@ export async function offerStoppedPrimary(context: Context, view: ClusterView): 
     return false;
   const stopped = await cleanShutdownOf(context);
   const verdict = stopped !== undefined && mayResume(context, view, stopped.control);
-  const score = scoreForStorage(context, SCORE.stoppedPrimary);
+  const score = scoreForStorage(
+    context,
+    existsSync(failedFile(context)) ? SCORE.tight : SCORE.stoppedPrimary,
+  );
   if (!stopped || verdict === false || score === undefined) return false;
   writeFileSync(waitingFile(context), '');
   // Delay the score after a demotion, because an update would abort the transition in progress.
@@ -72,6 +75,15 @@ export async function offerStoppedPrimary(context: Context, view: ClusterView): 
   if (own?.cutAt !== cutAt)
     await board.report({ ...stopped.report, cutAt, ...(record ? { verified: true } : {}) });
   return true;
+}
+
+/**
+ * Notes whether the server answers. One that did not may still shut down cleanly, and must then rank below its standbys:
+ * if it were resumed and failed again, none of them could prove any more that it has every commit.
+ */
+export function noteAnswer(context: Context, hasAnswered: boolean): void {
+  if (hasAnswered) rmSync(failedFile(context), { force: true });
+  else writeFileSync(failedFile(context), '');
 }
 
 /** Returns true while the server is kept stopped, waiting for a promotion. */
@@ -128,6 +140,10 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
 
 function waitingFile({ runFolder, instance }: Context): string {
   return join(runFolder, `postgres-${instance}.waits`);
+}
+
+function failedFile({ runFolder, instance }: Context): string {
+  return join(runFolder, `postgres-${instance}.unresponsive`);
 }
 
 function wakeFile({ runFolder, instance }: Context): string {
