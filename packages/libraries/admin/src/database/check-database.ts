@@ -6,6 +6,7 @@ import {
   compareData,
   isOtherDatabase,
   lastingObstacles,
+  type Obstacle,
   obstacleText,
   type ReplicationRecord,
   refusalReason,
@@ -45,10 +46,12 @@ export interface DatabaseCheck {
 interface CheckedDatabase {
   readonly id: string;
   readonly record?: ReplicationRecord | undefined;
-  /** The monitors' reports. Only a monitor can see that commits hang, who acknowledges them, or who refuses it. */
+  /** The monitors' reports. Only a monitor can see that commits hang, who refuses it, or what its host lacks. */
   readonly copies?: readonly CopyReport[];
   readonly parameter?: (name: string) => string | undefined;
 }
+
+const MONITORED_OBSTACLES: readonly Obstacle['prevents'][] = ['commits', 'failover', 'service'];
 
 const RELATION_TEXTS = {
   same: 'same as',
@@ -73,11 +76,14 @@ export function checkDatabase(
       atMs: 0,
       trouble,
     };
-    const { obstacles = [], refusedBy, neverPromoted } = copies.find((each) => each.node === node) ?? {};
-    const observed = obstacles.filter(({ prevents }) => prevents === 'commits' || prevents === 'failover');
+    const monitored = copies.find((each) => each.node === node);
+    const { obstacles = [], refusedBy, neverPromoted, upstream } = monitored ?? {};
+    const observed = obstacles.filter(({ prevents }) => MONITORED_OBSTACLES.includes(prevents));
     const report: CopyReport = {
       ...inspected,
       obstacles: [...(inspected.obstacles ?? []), ...observed],
+      warnings: [...(inspected.warnings ?? []), ...(monitored ? replicaWarnings(monitored, copies) : [])],
+      ...(upstream !== undefined && { upstream }),
       ...(refusedBy && { refusedBy }),
       ...(neverPromoted && { neverPromoted }),
     };
@@ -130,7 +136,7 @@ function nodeData(
       [
         other.node,
         sharesHistory(position, other.position) && !(report.verified && other.verified)
-          ? compareData(position, other.position)
+          ? relationOf(report, other)
           : 'unrelated',
       ] as const,
     ];
@@ -139,15 +145,13 @@ function nodeData(
   const problems = [
     ...(trouble === undefined ? [] : [trouble]),
     ...hazards,
-    ...replicaWarnings(report, all),
-    ...new Set(obstacles.map(obstacleText)),
+    ...new Set([...replicaWarnings(report, all), ...obstacles.map(obstacleText)]),
   ];
   if (record && position && isOtherDatabase(position, record))
     problems.push('this is not the recorded database');
   if (record && role === 'primary' && node !== record.primary)
     problems.push('the cluster has not promoted this server');
   const serving = all.find((each) => each.node === record?.primary && each.role === 'primary');
-  // A replica may seem to be ahead, because the nodes are not inspected at the same instant.
   if (relations.some(([other, relation]) => other === serving?.node && relation === 'diverged'))
     problems.push('it has data that the primary lacks');
   const data =
@@ -159,6 +163,14 @@ function nodeData(
           ? 'writable'
           : 'present';
   return { node, data, position: shown, relations: Object.fromEntries(relations), problems, notes };
+}
+
+/** A replica has nothing that the primary from which it streams lacks. It seems to if it has been inspected later. */
+function relationOf(one: CopyReport, other: CopyReport): ReturnType<typeof compareData> {
+  const relation = compareData(one.position ?? {}, other.position ?? {});
+  const [behind, ahead] = relation === 'behind' ? [one, other] : [other, one];
+  const isFollowing = behind.role === 'primary' && ahead.upstream === behind.node;
+  return isFollowing && relation !== 'diverged' ? 'same' : relation;
 }
 
 export function formatDatabaseCheck({ id, nodes, primary, refusal }: DatabaseCheck): string[] {

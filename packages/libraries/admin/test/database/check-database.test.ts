@@ -1,6 +1,7 @@
 import type { MachinesReport } from '@holdfast/client';
+import { type CopyReport, REPLACED_PROGRAM } from '@holdfast/replication';
 import { expect, test } from 'vitest';
-import { checkDatabase, formatDatabaseCheck } from '../../src/index.ts';
+import { checkDatabase, describeDatabase, formatDatabaseCheck } from '../../src/index.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const data = (role: string, position: string, more = '') =>
@@ -77,4 +78,43 @@ test('predicts the promotion of a replica that may lack commits only with synchr
     return checkOf({ id: 'pg', record, parameter }, undefined, data('replica', '7/100/1@0'), EMPTY).primary;
   };
   expect([primaryWith('on'), primaryWith('off')]).toEqual([null, 'n2']);
+});
+
+test('names what only the monitors can know, as db status does', () => {
+  const monitored = (node: string, more: Partial<CopyReport>): CopyReport => ({
+    node,
+    role: 'replica',
+    upstream: 'n1',
+    atMs: 1,
+    ...more,
+  });
+  const copies = [
+    { node: 'n1', role: 'primary', atMs: 1, warnings: ['archive_command is failing'] } as const,
+    monitored('n2', { obstacles: [{ prevents: 'service', reason: '$libdir/citext does not load' }] }),
+    monitored('n3', { pendingRestart: [REPLACED_PROGRAM] }),
+  ];
+  const replica = data('replica', '7/600/1@0');
+  const result = checkOf({ id: 'pg', record, copies }, data('primary', '7/600/1@0'), replica, replica);
+  const alarms = describeDatabase({ id: 'pg', record, copies, safeToLose: [] }, 1)
+    .lines.filter(({ tone }) => tone === 'alarm')
+    .map(({ text }) => `  ! ${text}`);
+  expect(alarms).toHaveLength(3);
+  expect(
+    formatDatabaseCheck(result)
+      .filter((line) => line.includes('!'))
+      .sort(),
+  ).toEqual(alarms.sort());
+  expect(result.ok).toBe(false);
+});
+
+test('a replica is not ahead of its serving primary, although it may have been read later', () => {
+  const answers = [data('replica', '7/700/1@0'), data('replica', '7/600/1@0')];
+  const relationsOf = (role: string, copies: CopyReport[]) =>
+    checkOf({ id: 'pg', record, copies }, data(role, '7/600/1@0'), ...answers).nodes.map(
+      ({ relations }) => relations,
+    );
+  const following: CopyReport[] = [{ node: 'n2', role: 'replica', upstream: 'n1', atMs: 1 }];
+  expect(relationsOf('primary', following)).toMatchObject([{ n2: 'same' }, { n1: 'same' }, { n1: 'same' }]);
+  const ahead = [{ n2: 'behind' }, { n1: 'ahead' }, { n1: 'same' }];
+  expect([relationsOf('primary', []), relationsOf('replica', following)]).toMatchObject([ahead, ahead]);
 });
