@@ -8,6 +8,7 @@ import {
   STARTING,
 } from '@holdfast/model';
 import { type ActionOutcome, type AgentResult, assert, type FenceResult } from '@holdfast/ports';
+import { isOwnDatabaseAgent } from '@holdfast/replication';
 import { whyRefused } from './action-permission.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
 import { AwaitedGrants } from './awaited-grants.ts';
@@ -440,7 +441,9 @@ export class OperationExecutor {
     const before = { instance: slot.instance, stopped: slot.activeSince === 0 };
     const own = job.onRestartStep ? job.action.attributes : slot.attributesFor(job);
     const meta = this.#facts.currentMeta(resource);
-    const attributes = meta ? { ...own, ...meta } : own;
+    // The monitors of a database can restart its server, and go on while it is unmanaged (rule 21).
+    const isHandsOff = isOwnDatabaseAgent(resource) && this.#facts.ownStopTimeout(slot.id) === undefined;
+    const attributes = meta ? { ...own, ...meta, ...(isHandsOff && { CRM_meta_hands_off: 'true' }) } : own;
     const isRepeat = slot.recurringOf(job)?.reported !== undefined;
     const startedAfterExit = slot.hasUnexplainedExit;
     if (job.operation === 'monitor') slot.monitorTimeoutMs = job.timeoutMs;
