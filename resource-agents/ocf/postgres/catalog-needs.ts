@@ -1,11 +1,11 @@
 import type { Lack } from '../../shared/database/lacks.ts';
+import { findUnloadable, type LibraryFault } from './library-trial.ts';
 import type { Context } from './parameters.ts';
 import { monitorQuery, queryDatabase, serverErrorIn } from './server-status.ts';
-import { text } from './sql-quoting.ts';
 
 /** Besides those that have failed, a round opens this many databases, so that its cost does not grow with theirs. */
 const DATABASES_PER_ROUND = 10;
-/** Neither the databases nor the libraries of a round begin after this time. */
+/** No database of a round is opened after this time. */
 const STAGE_MS = 1500;
 const QUERY_MS = 2000;
 /** Stands for the database of the libraries that the server itself needs. */
@@ -43,8 +43,7 @@ export interface CatalogNeeds {
   readonly round: number;
   /** By the OID of the database. */
   readonly visits: Readonly<Record<string, Visit>>;
-  /** The error of each library that does not load. */
-  readonly unloadable: Readonly<Record<string, string>>;
+  readonly unloadable: Readonly<Record<string, LibraryFault>>;
 }
 
 interface Database {
@@ -54,7 +53,7 @@ interface Database {
 }
 
 /**
- * Opens the databases whose turn it is, and loads the libraries that any database is known to need. @throws AgentError
+ * Opens the databases whose turn it is, and tries the libraries that any database is known to need. @throws AgentError
  * @param suspected the keys of the lacks that any instance has published
  */
 export async function examineCatalog(
@@ -90,22 +89,21 @@ export async function examineCatalog(
   return { round, visits, unloadable: await findUnloadable(context, libraries, last?.unloadable ?? {}) };
 }
 
-/** @param isReplaced whether the server's program has been replaced, which explains a library that does not load */
-export function catalogLacks({ visits, unloadable }: CatalogNeeds, isReplaced: boolean): Lack[] {
-  const ofLibrary = (id: string, library: string): Lack => ({
-    key: `${id} ${library}`,
-    ...(isReplaced
-      ? {
-          reason: `its programs have been replaced, and ${library} does not load: run holdfast db restart`,
-          isCertain: true,
-        }
-      : {
-          reason: `${library} does not load (${unloadable[library]}): install the same packages on all nodes`,
-        }),
-  });
+export function catalogLacks({ visits, unloadable }: CatalogNeeds): Lack[] {
+  const ofLibrary = (id: string, library: string): Lack[] => {
+    const fault = Object.hasOwn(unloadable, library) ? unloadable[library] : undefined;
+    if (!fault) return [];
+    const key = `${id} ${library}`;
+    if (!fault.needsRestart)
+      return [
+        { key, reason: `${library} does not load (${fault.cause}): install the same packages on all nodes` },
+      ];
+    const reason = `its programs have been replaced, and ${library} does not load: run holdfast db restart`;
+    return [{ key, reason, isCertain: true }];
+  };
   return Object.entries(visits).flatMap(([id, { libraries, problem }]) => [
     ...(problem === undefined ? [] : [{ key: id, reason: problem }]),
-    ...libraries.filter((each) => Object.hasOwn(unloadable, each)).map((each) => ofLibrary(id, each)),
+    ...libraries.flatMap((each) => ofLibrary(id, each)),
   ]);
 }
 
@@ -125,35 +123,6 @@ async function visit(context: Context, { name }: Database): Promise<Omit<Visit, 
       problem: `the database ${name} cannot be used (${cause}): install what it needs, and restart the server`,
     };
   }
-}
-
-/** One session usually loads all libraries. After an error, each gets its own, because two may exclude each other. */
-async function findUnloadable(
-  context: Context,
-  libraries: readonly string[],
-  last: CatalogNeeds['unloadable'],
-): Promise<Record<string, string>> {
-  const load = (names: readonly string[]) =>
-    queryDatabase(context, 'postgres', names.map((each) => `load ${text(each)}`).join('; '), QUERY_MS);
-  const hasFailed = (library: string) => Object.hasOwn(last, library);
-  const sound = libraries.filter((each) => !hasFailed(each));
-  const doubtful = await load(sound).then(
-    () => libraries.filter(hasFailed),
-    () => [...sound, ...libraries.filter(hasFailed)],
-  );
-  const found = new Map(Object.entries(last).filter(([library]) => libraries.includes(library)));
-  const endMs = performance.now() + STAGE_MS;
-  for (const library of doubtful) {
-    if (performance.now() > endMs) break;
-    try {
-      await load([library]);
-      found.delete(library);
-    } catch (error) {
-      const cause = await conclusiveError(context, error);
-      if (cause !== undefined) found.set(library, cause);
-    }
-  }
-  return Object.fromEntries(found);
 }
 
 async function conclusiveError(context: Context, error: unknown): Promise<string | undefined> {

@@ -1,4 +1,4 @@
-import { existsSync, rmSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CopyReport, runsReplacedProgram, unfitReasons } from '@holdfast/replication';
 import { confirmedLacks } from '../../shared/database/lacks.ts';
@@ -10,6 +10,7 @@ import type { ClusterView } from './cluster-view.ts';
 import { mainFile } from './configuration-files.ts';
 import { pgdataFullReason } from './data-files.ts';
 import type { Context } from './parameters.ts';
+import type { ServerStatus } from './server-status.ts';
 import { startProblem } from './trial-start.ts';
 
 /*
@@ -19,17 +20,28 @@ import { startProblem } from './trial-start.ts';
 
 /** A package manager may still be replacing the other files for this long after the program. */
 const INSTALLATION_MS = 15_000;
+/** A stream that ends again after a restart has a cause that no restart cures, and each one ends the replica's sessions. */
+const RESTART_PAUSE_MS = 24 * 3_600_000;
+/** Waits of the startup process in which it asks for more WAL. */
+const WANTS_WAL = /:(Recovery(WalStream|RetrieveRetryInterval)|RestoreCommand)$/;
 
-/** Returns true if a standby's program has been replaced, and the installation has had time to finish. */
-export function hasNewProgram({ parameters }: Context): boolean {
-  const path = replacedProgram(postmasterPid(parameters.pgdata));
+/** Returns false while the resource is unmanaged. Its monitors then go on, but must not stop the server (rule 21). */
+export function mayStopServer(context: Context): boolean {
+  return context.meta('hands_off') !== 'true';
+}
+
+/** Returns true if a library loads only into the installed program, and the installation has had time to finish. */
+export function needsNewProgram(context: Context): boolean {
+  const path = replacedProgram(postmasterPid(context.parameters.pgdata));
   const installed = path === undefined ? undefined : statSync(path, { throwIfNoEntry: false });
-  return installed !== undefined && Math.abs(Date.now() - installed.ctimeMs) > INSTALLATION_MS;
+  const isInstalled = installed !== undefined && Math.abs(Date.now() - installed.ctimeMs) > INSTALLATION_MS;
+  return isInstalled && confirmedLacks(context).some(({ isCertain }) => isCertain);
 }
 
 /** Returns true if a streaming standby needs its new program, and the commits can do without it for the restart. */
-export function isTurnToRestart(context: Context, { node, reports, record }: ClusterView): boolean {
-  if (!needsNewProgram(context)) return false;
+export function isTurnToRestart(context: Context, { node, own, reports, record }: ClusterView): boolean {
+  // The others wait for this standby only once they have seen its need in a report.
+  if (!needsNewProgram(context) || unfitReasons(own ?? {}).length === 0) return false;
   const others = reports.filter(({ role }) => role !== 'primary');
   const goesFirst = (each: CopyReport) =>
     each.node < node && runsReplacedProgram(each) && unfitReasons(each).length > 0;
@@ -56,19 +68,17 @@ export async function wouldStartAgain(context: Context): Promise<boolean> {
   );
 }
 
-/** Returns true once for each time that a standby has stopped streaming. A second restart would cure no more. */
+/** Returns true if a standby that is not streaming has WAL left to replay. It reconnects by itself after that. */
+export function isHeldUpByReplay({ at, replayed, replayWait }: ServerStatus): boolean {
+  return BigInt(at) > BigInt(replayed) && !WANTS_WAL.test(replayWait ?? '');
+}
+
+/** Returns true at most once in `RESTART_PAUSE_MS`. */
 export function takeRestartForStream(context: Context): boolean {
-  if (existsSync(restartMark(context))) return false;
+  const lastMs = statSync(restartMark(context), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  if (Math.abs(Date.now() - lastMs) < RESTART_PAUSE_MS) return false;
   writeRunFile(restartMark(context), '');
   return true;
-}
-
-export function noteStreaming(context: Context): void {
-  rmSync(restartMark(context), { force: true });
-}
-
-function needsNewProgram(context: Context): boolean {
-  return hasNewProgram(context) && confirmedLacks(context).some(({ isCertain }) => isCertain);
 }
 
 function isStreaming({ role, upstream, trouble }: CopyReport): boolean {

@@ -40,7 +40,7 @@ export function fitnessOf(
   const isComplete = last?.server.pid === postmasterPid(context.parameters.pgdata) && last !== undefined;
   const found = [
     ...refusedShared(context).map((reason) => ({ key: reason.split(':')[0] ?? '', reason })),
-    ...(isComplete ? [...catalogLacks(last.catalog, last.server.isReplaced), ...last.addresses] : []),
+    ...(isComplete ? [...catalogLacks(last.catalog), ...last.addresses] : []),
   ];
   return judgeLacks(context, { isPrimary: !status.recovery, found, isComplete }, view.reports);
 }
@@ -76,8 +76,7 @@ export async function examineFitnessIfDue(
   );
   const now: Examined = { server, position, atSeconds, seconds: uptime() - atSeconds, catalog, addresses };
   writeRunFile(examinedFile(context), JSON.stringify(now));
-  const findings = (each?: Examined) =>
-    each && [each.server, catalogLacks(each.catalog, false), each.addresses];
+  const findings = (each?: Examined) => each && [each.server, catalogLacks(each.catalog), each.addresses];
   return JSON.stringify(findings(now)) === JSON.stringify(findings(last));
 }
 

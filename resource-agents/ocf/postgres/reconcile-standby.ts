@@ -16,9 +16,10 @@ import {
   streamSettings,
 } from './cluster-view.ts';
 import {
-  hasNewProgram,
+  isHeldUpByReplay,
   isTurnToRestart,
-  noteStreaming,
+  mayStopServer,
+  needsNewProgram,
   takeRestartForStream,
   wouldStartAgain,
 } from './curing-restart.ts';
@@ -70,7 +71,7 @@ export async function reconcileStandby(
 ): Promise<Repair> {
   clearRestoreIfCaughtUp(context, BigInt(facts.at));
   const primary = promoted ?? view.primary?.node;
-  if (facts.paused && (await needsHigherSettings(context, facts))) {
+  if (facts.paused && mayStopServer(context) && (await needsHigherSettings(context, facts))) {
     await view.board.report({
       ...reportOf(context, facts),
       trouble: 'the standby is restarting to apply the higher settings of the primary',
@@ -112,7 +113,7 @@ export async function reconcileStandby(
   const trouble = hasDiverged ? `the standby has diverged from ${primary}` : streamTrouble;
   // Do not update scores in a notification: that would abort the transition before the virtual IP moves.
   await reportStandby(context, { view, facts, primary, trouble, isScored: promoted === undefined });
-  if (hasDiverged) return 'rewind';
+  if (hasDiverged) return mayStopServer(context) ? 'rewind' : undefined;
   try {
     noteArchiveEnd(context, facts, view.primary);
   } catch (error) {
@@ -120,14 +121,15 @@ export async function reconcileStandby(
     context.log('warn', `cannot note the end of the WAL archive: ${(error as Error).message}`);
   }
   if (promoted === undefined) await maintainSlots(context, view, facts);
+  if (!mayStopServer(context)) return undefined;
   const isAdmitted = isStuck && refusal === undefined;
   if (isAdmitted && (await hasRemovedWal(context, connection, facts))) return 'renew';
-  if (follows) noteStreaming(context);
   if (context.operation !== 'monitor' || facts.paused) return undefined;
   const isOutdated = follows
     ? isTurnToRestart(context, view)
-    : !mayBeSilent && hasNewProgram(context) && stalledMs(context) > CONNECT_MS;
-  if (!(isOutdated || isAdmitted) || !(await wouldStartAgain(context))) return undefined;
+    : !mayBeSilent && needsNewProgram(context) && stalledMs(context) > CONNECT_MS;
+  const isSilent = isAdmitted && !isHeldUpByReplay(facts);
+  if (!(isOutdated || isSilent) || !(await wouldStartAgain(context))) return undefined;
   if (!isOutdated && !takeRestartForStream(context)) return undefined;
   const purpose = isOutdated ? 'to run the installed program' : 'because it does not receive WAL';
   await view.board.report({ ...reportOf(context, facts), trouble: `the standby is restarting ${purpose}` });

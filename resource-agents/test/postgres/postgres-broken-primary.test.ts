@@ -23,7 +23,7 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
 
     const reportOf = (node: PostgresNode) => replicaReportFromText(node.name, node.attribute());
     const record = () => replicationRecordFromText(n1.record());
-    const after = <T>(read: () => T) =>
+    const eventually = <T>(read: () => T) =>
       expect.poll(() => Promise.all([n1.monitor(), n2.monitor()]).then(read), POLL_OPTIONS);
     const setMode = (mode: string) => sh(`chmod ${mode} ${n1.pgdata}/global/pg_filenode.map`);
     const promote = (node: PostgresNode) => node.run('promote', 0, scaled(60_000));
@@ -40,9 +40,9 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
         node.parameters = { synchronous };
         expect(await node.run('start')).toBe('0');
       }
-      await after(() => n1.attribute('master-pg')).toBe('100');
+      await eventually(() => n1.attribute('master-pg')).toBe('100');
       expect(await promote(n1)).toBe('0');
-      await after(() => [reportOf(n2)?.upstream, record()?.acknowledgement.count]).toEqual([
+      await eventually(() => [reportOf(n2)?.upstream, record()?.acknowledgement.count]).toEqual([
         'n1',
         synchronous === 'off' ? 0 : 1,
       ]);
@@ -78,7 +78,7 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
       setMode('0');
       expect(await n1.monitor()).toMatch(/^1: /);
       expect([await n1.run('demote'), await n2.run('start')]).toEqual(['0', '0']);
-      await after(() => n2.attribute('master-pg')).toBe('100');
+      await eventually(() => n2.attribute('master-pg')).toBe('100');
     };
 
     afterEach(async ({ task }) => {
@@ -96,12 +96,12 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
       await announcePromotion();
       expect(await promote(n2)).toBe('0');
       expect([n2.query('table t'), record()?.promotions.at(-1)?.lost]).toEqual(['first', 0n]);
-      await after(() => [reportOf(n1)?.trouble, n1.attribute('master-pg')]).toEqual([
+      await eventually(() => [reportOf(n1)?.trouble, n1.attribute('master-pg')]).toEqual([
         expect.stringContaining('opens no session'),
         '',
       ]);
       setMode('600');
-      await after(() => reportOf(n1)?.upstream).toBe('n2');
+      await eventually(() => reportOf(n1)?.upstream).toBe('n2');
       n2.query("insert into t values ('second')");
       await expect.poll(() => n1.query('table t'), POLL_OPTIONS).toBe('first\nsecond');
     });
@@ -110,7 +110,7 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
       await setUp('strict');
       await breakPrimary();
       expect([await n1.run('stop'), await n1.run('start')]).toEqual(['0', '0']);
-      await after(() => n1.attribute('master-pg')).not.toBe('');
+      await eventually(() => n1.attribute('master-pg')).not.toBe('');
       expect([n1, n2].map((each) => each.attribute('master-pg'))).toEqual(['5', '100']);
     });
 
@@ -119,12 +119,12 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
       await commitAlone();
       await announcePromotion();
       expect(await promote(n2)).toMatch(new RegExp(`^${PROMOTION_DEFERRED_EXIT_CODE}: .*waiting for n1`));
-      await after(() => [reportOf(n2)?.trouble, n2.attribute('master-pg')]).toEqual([
+      await eventually(() => [reportOf(n2)?.trouble, n2.attribute('master-pg')]).toEqual([
         expect.stringContaining('may be missing the latest commits'),
         '',
       ]);
       setMode('600');
-      await after(() => n2.attribute('master-pg')).toBe('100');
+      await eventually(() => n2.attribute('master-pg')).toBe('100');
       expect(await promote(n2)).toBe('0');
       expect(n2.query('table t')).toBe('first\nalone');
     });
@@ -136,7 +136,7 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
       expect(await promote(n2)).toBe('0');
       expect([n2.query('table t'), record()?.promotions.at(-1)?.lost]).toEqual(['first', undefined]);
       setMode('600');
-      await after(() => reportOf(n1)?.upstream).toBe('n2');
+      await eventually(() => reportOf(n1)?.upstream).toBe('n2');
       expect(record()?.promotions.at(-1)?.keptIn).toContain('n1:');
     });
   },

@@ -1,6 +1,6 @@
 // @module-tag soak
 
-import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   REPLACED_PROGRAM,
@@ -10,6 +10,7 @@ import {
   unfitReasons,
 } from '@holdfast/replication';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { pause } from '../../../test/harness/timing.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from '../built-agents.ts';
 import { PostgresNode, prepareNodes } from '../postgres-node.ts';
@@ -19,6 +20,8 @@ const needs = {
   PostgreSQL: existsSync('/usr/lib/postgresql') && !process.env.HOLDFAST_POSTGRES,
 };
 const POLL_OPTIONS = { timeout: 120_000, interval: 200 };
+/** The agent leaves a package manager this long to finish. */
+const INSTALLATION_MS = 15_000;
 const SETTINGS = `shared_buffers = 16MB\nwal_retrieve_retry_interval = 200ms\nlc_messages = 'de_DE.utf8'\n`;
 
 /** Each node has its own copy of the package and its own locales, and speaks German. */
@@ -52,7 +55,7 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
         await node.monitor();
       }
     };
-    const after = <T>(read: () => T, some = nodes) =>
+    const eventually = <T>(read: () => T, some = nodes) =>
       expect.poll(() => monitor(some).then(read), POLL_OPTIONS);
     const run = async (node: PostgresNode, ...actions: string[]) => {
       for (const action of actions) expect(await node.run(action), action).toBe('0');
@@ -91,7 +94,7 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
       for (const node of [n2, n3]) await run(node, 'start');
     }, 300_000);
     beforeEach(async () => {
-      await after(() => [scores().sort(), unfit(), safe().length]).toEqual([
+      await eventually(() => [scores().sort(), unfit(), safe().length]).toEqual([
         ['100', '100', '1000'],
         ['', '', ''],
         3,
@@ -117,7 +120,7 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
     };
 
     test('equal hosts lack nothing', async () => {
-      await after(() => nodes.map((each) => reportOf(each)?.lacks)).toEqual([[], [], []]);
+      await eventually(() => nodes.map((each) => reportOf(each)?.lacks)).toEqual([[], [], []]);
       expect(
         nodes.flatMap((each) => [reportOf(each)?.pendingRestart, reportOf(each)?.warnings]).filter(Boolean),
       ).toEqual([]);
@@ -137,12 +140,12 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
       ],
     ])('replicas without %s come last, and end the promise', async (_, pathOf, reason) => {
       await without([pathOf(n2)], async () => {
-        await after(unfit).toEqual(['', expect.stringContaining(reason), '']);
+        await eventually(unfit).toEqual(['', expect.stringContaining(reason), '']);
         expect([scores(), safe()]).toEqual([
           ['1000', '5', '100'],
           ['n1', 'n2', 'n3'],
         ]);
-        await without([pathOf(n3)], () => after(safe).toEqual(['n2', 'n3']));
+        await without([pathOf(n3)], () => eventually(safe).toEqual(['n2', 'n3']));
       });
     });
 
@@ -151,13 +154,88 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
         "set check_function_bodies = off; create function gone() returns int language c as '\\$libdir/citext', 'citext_eq'",
       );
       n1.query("update pg_proc set probin = '\\$libdir/gone' where proname = 'gone'");
-      await after(() => nodes.map((each) => reportOf(each)?.lacks?.length)).toEqual([1, 1, 1]);
+      await eventually(() => nodes.map((each) => reportOf(each)?.lacks?.length)).toEqual([1, 1, 1]);
       await monitor();
       expect([unfit(), scores()]).toEqual([
         ['', '', ''],
         ['1000', '100', '100'],
       ]);
       n1.query('drop function gone');
+    });
+
+    test('a library that crashes its process is a lack, and ends no session', async () => {
+      const paths = [n1, n2].map((each) => `${packageOf(each)}/lib/citext.so`);
+      const checkpointers = () =>
+        [n1, n2].map((each) =>
+          each.query("select pid from pg_stat_activity where backend_type = 'checkpointer'"),
+        );
+      const before = checkpointers();
+      await without(paths, async () => {
+        // The linker maps more than such a file has, and gets SIGBUS.
+        for (const path of paths) sh(`head -c 4096 ${path}-away > ${path}`);
+        await monitor([n1, n2]);
+        await expect.poll(checkpointers, { timeout: 20_000 }).toEqual(before);
+        await eventually(unfit).toEqual([expect.stringContaining('citext does not load'), '', '']);
+        expect(reportOf(n2)?.lacks).toEqual(reportOf(n1)?.lacks);
+      });
+    });
+
+    test('a harmless upgrade restarts nothing, even if a library is gone for good', async () => {
+      const before = postmasterPid(n2.pgdata);
+      await without(
+        nodes.map((each) => `${packageOf(each)}/lib/citext.so`),
+        async () => {
+          upgrade(n2, {});
+          await pause(INSTALLATION_MS);
+          await eventually(() => nodes.map((each) => reportOf(each)?.lacks?.length)).toEqual([1, 1, 1]);
+          for (let round = 0; round < 3; round++) await monitor();
+          expect([unfit(), postmasterPid(n2.pgdata)]).toEqual([['', '', ''], before]);
+        },
+      );
+      await run(n2, 'stop', 'start');
+    });
+
+    describe('a replica that has received no WAL for a minute', () => {
+      const configure = (statement: string) => {
+        n2.query(`alter system ${statement}`);
+        n2.query('select pg_reload_conf()');
+      };
+      /** Ends the stream of n2, lets the minute pass, and returns whether its monitor then restarts it. */
+      const isRestartedAfterStall = async () => {
+        await eventually(() => reportOf(n2)?.upstream, [n2]).toBe('n1');
+        const endStream =
+          "select pg_terminate_backend(pid) from pg_stat_replication where application_name = 'pg@n2'";
+        await eventually(() => [n1.query(endStream), reportOf(n2)?.trouble], [n2]).toEqual([
+          '',
+          expect.stringContaining('not receiving WAL'),
+        ]);
+        const before = postmasterPid(n2.pgdata);
+        utimesSync(join(directory, 'n2/run/postgres-pg.alone'), 0, 0);
+        await n2.monitor();
+        return !reportOf(n2)?.trouble?.includes('not receiving WAL') || postmasterPid(n2.pgdata) !== before;
+      };
+
+      test('keeps running if its replay is what holds up the stream', async () => {
+        configure("set recovery_min_apply_delay = '1h'");
+        n1.query('create table delayed ()');
+        const isRestarted = await isRestartedAfterStall();
+        await eventually(() => n2.query('select 1'), [n2]).toBe('1');
+        configure('reset recovery_min_apply_delay');
+        expect(isRestarted).toBe(false);
+      });
+
+      test('is restarted unless it is unmanaged, and not again if that has helped only briefly', async () => {
+        configure("set wal_retrieve_retry_interval = '1h'");
+        const managed = n2.parameters;
+        n2.parameters = { ...managed, CRM_meta_hands_off: 'true' };
+        const results = [await isRestartedAfterStall()];
+        n2.parameters = managed;
+        await run(n2, 'stop', 'start');
+        results.push(await isRestartedAfterStall(), await isRestartedAfterStall());
+        await eventually(() => n2.query('select 1'), [n2]).toBe('1');
+        configure('reset wal_retrieve_retry_interval');
+        expect(results).toEqual([false, true, false]);
+      });
     });
 
     test('a replica that would not answer on the virtual IP comes last', async () => {
@@ -172,14 +250,14 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
         '<rsc_colocation id="c" rsc="front" with-rsc="pgs" with-rsc-role="Promoted" score="INFINITY"/>',
       );
       // The nodes of this test share their address, and so differ in their ports.
-      await after(unfit).toEqual([
+      await eventually(unfit).toEqual([
         '',
         expect.stringContaining('listens on port 5462'),
         expect.stringContaining('port 5463'),
       ]);
       const resources = join(directory, 'cluster/resources');
       writeFileSync(resources, readFileSync(resources, 'utf8').replace('127.0.0.1/8', '127.0.0.9'));
-      await after(() => reportOf(n1)?.lacks, [n1]).toEqual(['address 127.0.0.9']);
+      await eventually(() => reportOf(n1)?.lacks, [n1]).toEqual(['address 127.0.0.9']);
       rmSync(constraints);
     });
 
@@ -195,7 +273,7 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
         expect(
           Object.keys(JSON.parse(readFileSync(examined(n2), 'utf8')).catalog.visits).length,
         ).toBeLessThan(15);
-        await after(unfit).toEqual(['', expect.stringContaining('hstore'), '']);
+        await eventually(unfit).toEqual(['', expect.stringContaining('hstore'), '']);
       });
       for (const name of names) n1.query(`drop database ${name}`);
     });
@@ -206,9 +284,9 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
       // The new name has the same hash, so no linker is needed.
       for (const node of nodes) upgrade(node, { SPI_freetuptable: 'SPI_freetuptbAle' });
       expect(() => n1.query('do \\$\\$ begin end \\$\\$')).toThrow('SPI_freetuptbAle');
-      await after(unfit).toEqual(Array(3).fill(expect.stringContaining('run holdfast db restart')));
+      await eventually(unfit).toEqual(Array(3).fill(expect.stringContaining('run holdfast db restart')));
       expect([reportOf(n1)?.pendingRestart, safe()]).toEqual([[REPLACED_PROGRAM], ['n2', 'n3']]);
-      await after(() => {
+      await eventually(() => {
         expect.soft([n2, n3].filter((each) => reportOf(each)?.upstream === 'n1')).not.toEqual([]);
         return scores();
       }).toEqual(['10', '100', '100']);
@@ -224,15 +302,15 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
       await run(n1, 'stop');
       const before = postmasterPid(n3.pgdata);
       n2.query('select pg_terminate_backend(pid) from pg_stat_replication');
-      await after(() => reportOf(n3)?.trouble, [n2, n3]).toBeDefined();
-      await after(() => reportOf(n3)?.upstream, [n2, n3]).toBe('n2');
+      await eventually(() => reportOf(n3)?.trouble, [n2, n3]).toBeDefined();
+      await eventually(() => reportOf(n3)?.upstream, [n2, n3]).toBe('n2');
       expect(postmasterPid(n3.pgdata)).not.toBe(before);
       await run(n1, 'start');
     });
 
     test('a failover prefers the fit replica, which fetches the commits that only the unfit one has', async () => {
       await without([`${packageOf(n3)}/lib/citext.so`], async () => {
-        await after(scores).toEqual(['100', '1000', '5']);
+        await eventually(scores).toEqual(['100', '1000', '5']);
         const sender = Number(
           n2.query("select pid from pg_stat_replication where application_name = 'pg@n1'"),
         );
@@ -241,20 +319,19 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
         process.kill(sender, 'SIGKILL');
         n2.kill();
         await run(n2, 'stop');
-        await after(() => [n1, n3].map((each) => reportOf(each)?.cutAt !== undefined), [n1, n3]).toEqual([
-          true,
-          true,
-        ]);
+        await eventually(() => [n1, n3].map((each) => reportOf(each)?.cutAt !== undefined), [n1, n3]).toEqual(
+          [true, true],
+        );
         await monitor([n1, n3]);
         expect([scores()[0], scores()[2], queryIn(n1, 'shop', 'table t')]).toEqual(['100', '5', '']);
         await run(n1, 'promote');
         expect(queryIn(n1, 'shop', 'table t')).toBe('acknowledged');
-        await after(() => reportOf(n3)?.upstream, [n1, n3]).toBe('n1');
+        await eventually(() => reportOf(n3)?.upstream, [n1, n3]).toBe('n1');
         // As the last choice, the unfit replica takes over, and says what it lacks.
         await run(n1, 'demote');
         await run(n3, 'promote');
         await run(n1, 'stop');
-        await after(() => reportOf(n3), [n3]).toMatchObject({
+        await eventually(() => reportOf(n3), [n3]).toMatchObject({
           role: 'primary',
           obstacles: [{ prevents: 'service' }],
         });
