@@ -7,6 +7,7 @@ import { installedMachinesSkipReason, SystemdCluster } from '../../harness/conta
 import { POSTGRES_VERSION } from '../../harness/postgres-version.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
 import { until } from '../../harness/timing.ts';
+import { upgradeCommand } from './later-packages.ts';
 
 const reason = installedMachinesSkipReason();
 if (reason) console.warn(`changes to the hosts of PostgreSQL: skipped, ${reason}`);
@@ -18,16 +19,14 @@ const TRIGGER = `create table orders (id int); create function stamp() returns t
   as 'begin return new; end'; create trigger stamp before insert on orders for each row execute function stamp()`;
 
 /**
- * Packs the installed server and its scripts as a later version, and installs that. As between some minor versions, its
- * PL/pgSQL needs a symbol of the new server. The names have the same hash, so no linker is needed.
+ * As between some minor versions, the new PL/pgSQL needs a symbol of the new server. The names have the same hash, so no
+ * linker is needed.
  */
-const upgrade = (symbol: string, renamed: string) => `mkdir -p /root/new/DEBIAN && cd /root/new
-  dpkg -L ${PACKAGE} | grep '^/' | tar -cf - --no-recursion --ignore-failed-read -T - 2> /dev/null | tar -xf -
-  for each in /var/lib/dpkg/info/${PACKAGE}.p*; do cp $each DEBIAN/\${each##*.}; done
-  dpkg -s ${PACKAGE} | sed '/^Status:/d; s/^Version:.*/&+1/' > DEBIAN/control
-  LC_ALL=C sed -i 's/${symbol}\\x00/${renamed}\\x00/g' .${HOME}/bin/postgres .${HOME}/lib/plpgsql.so
-  cd /root && dpkg-deb -Znone -b new new.deb && rm -rf new /usr/sbin/policy-rc.d
-  DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /root/new.deb && rm new.deb`;
+const upgrade = (symbol: string, renamed: string) =>
+  upgradeCommand(
+    [PACKAGE],
+    `LC_ALL=C sed -i 's/${symbol}\\x00/${renamed}\\x00/g' .${HOME}/bin/postgres .${HOME}/lib/plpgsql.so`,
+  );
 
 describe.skipIf(reason)('changes to the hosts of PostgreSQL, in German', { timeout: 600_000 }, () => {
   const cluster = new SystemdCluster();

@@ -20,9 +20,9 @@ export class GuideReader {
   }
 
   /** Starts Debian's database on each host, as its package does, and forms a cluster with a fence device. */
-  async formCluster(): Promise<void> {
+  async formCluster(unit = 'postgresql'): Promise<void> {
     const [first, ...others] = this.#cluster.machines;
-    await this.onAll('systemctl enable --now postgresql 2>&1');
+    await this.onAll(`systemctl enable --now ${unit} 2>&1`);
     const printed = (await first?.type('holdfast cluster init --name shop')) ?? '';
     for (const each of others) await each.type(/^holdfast cluster join \S+$/m.exec(printed)?.[0] ?? 'false');
     const hosts = this.#cluster.machines.map(({ name }) => name).join(' ');
