@@ -1,8 +1,9 @@
 // @module-tag soak
 
+import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { REPLACED_PROGRAM, replicationRecordFromText, safeToLose, unfitReasons } from '@holdfast/replication';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 import { MysqlNode, prepareMysqlNodes, SERVERS } from './mysql-node.ts';
 
@@ -88,5 +89,25 @@ for (const agent of ['mariadb', 'mysql'] as const)
       ]);
       expect([await replica.run('stop'), await replica.run('start')]).toEqual(['0', '0']);
       await after(() => [replica.report?.pendingRestart, state()]).toEqual([undefined, FIT]);
+    });
+
+    test('a primary that opens no session is replaced, although it is ahead by an unacknowledged commit', async () => {
+      await after(state).toEqual(FIT);
+      primary.query('create database app; create table app.notes (a int); insert into app.notes values (1)');
+      replica.query('stop replica io_thread');
+      const client = spawn(...primary.client('insert into app.notes values (2)'), { stdio: 'ignore' });
+      onTestFinished(() => void client.kill());
+      const waiting =
+        "select count(*) from information_schema.processlist where state like '%semi-sync ACK%'";
+      await expect.poll(() => primary.query(waiting), PATIENCE).toBe('1');
+      // Without a free file descriptor, the server accepts no connection.
+      const asOwner = 'setpriv --reuid=mysql --regid=mysql --clear-groups';
+      sh(`${asOwner} prlimit --nofile=3: --pid ${primary.process.find()?.pid}`);
+      expect(await primary.monitor()).toMatch(/^1: /);
+      await primary.run('demote');
+      expect(await primary.run('stop')).toBe('0');
+      await replica.monitor();
+      expect(await replica.run('promote')).toBe('0');
+      expect(replica.query('select a from app.notes')).toBe('1');
     });
   });
