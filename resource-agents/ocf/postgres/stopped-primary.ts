@@ -78,8 +78,8 @@ export async function offerStoppedPrimary(context: Context, view: ClusterView): 
 }
 
 /**
- * Notes whether the server answers. One that did not may still shut down cleanly, and must then rank below its standbys:
- * if it were resumed and failed again, none of them could prove any more that it has every commit.
+ * Notes whether the server answers. One that did not may still shut down cleanly, and must then rank below its
+ * standbys: if it were resumed and failed again, none of them could prove any more that it has every commit.
  */
 export function noteAnswer(context: Context, hasAnswered: boolean): void {
   if (hasAnswered) rmSync(failedFile(context), { force: true });

@@ -19,8 +19,8 @@ const TRIGGER = `create table orders (id int); create function stamp() returns t
   as 'begin return new; end'; create trigger stamp before insert on orders for each row execute function stamp()`;
 
 /**
- * As between some minor versions, the new PL/pgSQL needs a symbol of the new server. The names have the same hash, so no
- * linker is needed.
+ * As between some minor versions, the new PL/pgSQL needs a symbol of the new server. The names have the same hash, so
+ * no linker is needed.
  */
 const upgrade = (symbol: string, renamed: string) =>
   upgradeCommand(
