@@ -101,7 +101,7 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
         '',
       ]);
       setMode('600');
-      await eventually(() => reportOf(n1)?.upstream).toBe('n2');
+      await eventually(() => reportOf(n1)).toMatchObject({ role: 'replica', upstream: 'n2' });
       n2.query("insert into t values ('second')");
       await expect.poll(() => n1.query('table t'), POLL_OPTIONS).toBe('first\nsecond');
     });
@@ -136,7 +136,7 @@ describe.skipIf(isMissing(needs, 'a broken primary'))(
       expect(await promote(n2)).toBe('0');
       expect([n2.query('table t'), record()?.promotions.at(-1)?.lost]).toEqual(['first', undefined]);
       setMode('600');
-      await eventually(() => reportOf(n1)?.upstream).toBe('n2');
+      await eventually(() => reportOf(n1)).toMatchObject({ role: 'replica', upstream: 'n2' });
       expect(record()?.promotions.at(-1)?.keptIn).toContain('n1:');
     });
   },
