@@ -84,7 +84,12 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', () => {
       connect();
       await pause(60);
     }
-    await expect(node.exec(...client, '-e', 'select 1')).rejects.toThrow('Too many connections');
+    // On a busy host, the clients may not all have connected yet.
+    await until('a refused connection', 30_000, async () => {
+      connect();
+      await expect(node.exec(...client, '-e', 'select 1')).rejects.toThrow('Too many connections');
+      return true;
+    });
     return connect;
   }
 
