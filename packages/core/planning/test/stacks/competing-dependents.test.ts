@@ -42,3 +42,24 @@ ${monitored('app', 'utilization memory=1 meta priority=10')}\n${monitored('batch
     expect(running(cluster)).toEqual(['db', 'app']);
   });
 });
+
+test('an instance is retried although its colocated dependent will then displace another service', () => {
+  const cluster = new StackCluster(
+    `${['db', 'app', 'batch'].map((id) => monitored(id)).join('\n')}\nclone dbs db
+colocation with inf: app dbs\ncolocation apart -inf: batch app\nlocation only { dbs batch } -inf: n2`,
+    ['n1', 'n2'],
+  );
+  const running = () => ['db', 'app', 'batch'].filter((id) => cluster.where(id).length > 0);
+  cluster.faults.set('n1 start db', 1);
+  cluster.crash('n1', 'db');
+  cluster.run(5000);
+  cluster.takeOperations();
+  cluster.run(15_000);
+  expect([running(), cluster.takeOperations()]).toEqual([
+    ['batch'],
+    expect.not.arrayContaining(['n1 stop batch']),
+  ]);
+  cluster.faults.clear();
+  cluster.run(30_000);
+  expect(running()).toEqual(['db', 'app']);
+});

@@ -66,7 +66,7 @@ function pin(service: Service, { reason, isUnderPressure }: Stay): void {
 }
 
 /**
- * Leaves a failed instance alone whose stop a broken agent blocks. Its recovery could only interrupt others: in a group,
+ * Leaves a failed instance alone if a broken agent blocks its stop. Its recovery could only harm others: in a group,
  * the members beyond the broken one, and in a clone, the dependents that restart with any of its instances.
  */
 function keepUnrecoverable({ instance }: Service): void {

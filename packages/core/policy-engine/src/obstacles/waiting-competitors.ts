@@ -42,12 +42,13 @@ export function unplaceWaitingCompetitors(state: ClusterState, dependencies: Dep
       dependencies.of(service).some((each) => isAmong(each, found)) ||
       undefined,
   );
-  // A colocation with a provider that is down has the effect already.
+  const onTrial = new Map(free.filter(isOnTrial).map((each) => [each, true]));
+  // A colocation with a provider that has no node has the effect already.
   const waiting = fixpoint<Dependency>([...down.keys()], (service, found) => {
     const all = dependencies.of(service);
     const isColocated = ({ provider }: Dependency) =>
       all.some((each) => each.kind === 'colocation' && each.provider === provider);
-    return all.find((each) => isAmong(each, isColocated(each) ? found : down));
+    return all.find((each) => isAmong(each, isColocated(each) ? found : down) || isAmong(each, onTrial));
   });
   for (const [{ instance, isRole }, { provider }] of waiting) {
     if (isRole || instance.startHold !== undefined || !competes(state, instance)) continue;
