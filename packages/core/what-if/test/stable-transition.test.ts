@@ -77,6 +77,8 @@ test('does not restart a clone instance repeatedly under a different instance nu
   const members = ['a', 'b', 'c'].map((id) => `primitive ${id} ocf:pacemaker:Dummy`);
   const text = [...members, 'group g a b c', 'clone gs g meta clone-max=2', 'property stonith-enabled=false'];
   const events = { nodesUp: ['n1', 'n2', 'n3'], operations: ['c_stop_0@n2=1'] };
-  expect(changes(text, plain, events).length).toBeGreaterThan(5);
+  const asPacemaker = (input: ClusterInformation) => computeTransition(input, { pacemakerCompatible: true });
+  expect(changes(text, asPacemaker, events).length).toBeGreaterThan(5);
+  expect(changes(text, plain, events).length).toBeLessThan(4);
   expect(changes(text, (input) => computeStableTransition(input), events).length).toBeLessThan(4);
 });
