@@ -36,7 +36,10 @@ export function untestedFiles(
   if (!test.isEnabled || test.command !== undefined)
     return { configuration: [], packageLists: [], needed: [], processes: [] };
   const server = stockServerOf(agent);
-  const ofAgent = server?.configuration?.(parameters ?? {}) ?? [];
+  const command = agent === 'ocf:holdfast:service' ? parameters?.command : undefined;
+  const ofAgent = command
+    ? serverFilesOf(command.replace(/^\s*(?:exec\s+)?/, '').split(/[\s"']+/))
+    : (server?.configuration?.(parameters ?? {}) ?? []);
   return {
     configuration: [...new Set([...ofAgent, ...units.flatMap(configurationOf)])],
     packageLists: units.flatMap(packageListOf),

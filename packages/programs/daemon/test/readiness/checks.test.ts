@@ -372,6 +372,13 @@ describe('equal files', () => {
     );
   });
 
+  test('include those that the command of ocf:holdfast:service names', () => {
+    const subject = subjectOf('ocf:holdfast:service params command="exec webd --config=/etc/shop/web.yml"');
+    expect(untestedFiles(subject, []).configuration).toEqual(
+      expect.arrayContaining(['/etc/webd.conf', '/etc/shop/web.yml']),
+    );
+  });
+
   test('include the configuration files of the package of a unit', async () => {
     const shown = `ActiveState=inactive\nFragmentPath=/lib/systemd/system/web.service
 ExecStart={ path=/usr/bin/webd ; argv[]=/usr/bin/webd ; ignore_errors=no }`;
