@@ -164,6 +164,8 @@ export class ShutdownController {
     const { replica, lifecycle, membership } = this.#context;
     const { consensus, state } = replica;
     if (!lifecycle.isShuttingDown || !state.stopAll || consensus.leader !== undefined) return false;
+    // A clean exit would promise the operator that the host stays up.
+    if (this.#member.isResetting) return false;
     const remains = (name: string) => name === consensus.self || membership.stateOf(name) !== 'left';
     return (
       this.#member.totalStopTimeoutMs === 0 &&

@@ -395,6 +395,11 @@ export class LocalNode implements MemberFacts {
     this.#watchdog.disarm();
   }
 
+  /** Whether the log has ordered this host's reset by its watchdog. */
+  get isResetting(): boolean {
+    return this.#watchdog.isResetting;
+  }
+
   /** Disarms the watchdog if nothing is active here that a reset would have to stop. */
   releaseIdleWatchdog(): void {
     if (!this.#watchdog.mayHost) this.#watchdog.disarm();

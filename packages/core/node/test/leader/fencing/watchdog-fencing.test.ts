@@ -206,6 +206,18 @@ describe('a reachable node that must be fenced', () => {
     expect([peakOver(cluster, 40_000), resets(cluster)]).toEqual([1, ['n2', 'n3']]);
   });
 
+  test('does not report a clean stop of the cluster while its reset is due', () => {
+    const cluster =
+      new CrmCluster(`${WATCHDOG}\n${on('db', 'n3', FATAL)}\n${on('web', 'n3')}\norder o Mandatory: db web
+${on('mail', 'n1')}\norder p Optional: db mail`);
+    cluster.slow.set('n1 stop mail', 4000);
+    cluster.submit({ kind: 'stopAll', origin: 'test' });
+    cluster.run(200);
+    cluster.host('n3').active.delete('db');
+    cluster.run(30_000, () => resets(cluster).length > 0);
+    expect([resets(cluster), cluster.logged('n3 node-stopped')]).toEqual([['n3'], []]);
+  });
+
   test('is not reset if it is one of two voters', () => {
     const world = clusterWith(2, WATCHDOG, on('db', 'n2', FATAL));
     world.host('n2').active.delete('db');
