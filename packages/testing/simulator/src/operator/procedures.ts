@@ -300,7 +300,12 @@ function* fatalFailure(site: Site, episode: Episode): Script {
   else site.hung.set(host, 'store');
   const { boots } = world.host(host);
   if (site.random.chance(0.5)) yield* episode.faultPoint(host);
-  const isRecovered = () => world.host(host).boots > boots && site.hostsRunning('store').length > 0;
+  const isRecovered = () => {
+    if (world.host(host).boots > boots) return site.hostsRunning('store').length > 0;
+    // An action by hand may restart the service before a monitor has seen the failure, which must then recur.
+    if (site.features.has('on-fail=fence') && mustRecover()) world.services.get(host)?.crash('store');
+    return false;
+  };
   // One of two nodes without a working tiebreaker is not reset, because the other would lose quorum.
   const keepsQuorum = world.design.shape !== 'pair' && !site.features.has('non-atomic store');
   const mustRecover = () => episode.isUndisturbed && keepsQuorum;

@@ -209,8 +209,8 @@ export class HostServices {
     }
     if (this.#options.extras.lifelike)
       this.#running.set(run.runId, () => {
-        // A cancelled action may or may not have taken effect.
-        if (random.chance(0.5)) this.#execute(run);
+        // A cancelled action may or may not have taken effect. One that has ended before the signal does nothing more.
+        if (random.chance(0.5) && !finished) this.#execute(run);
         finish(1, STATUS_CANCELLED);
       });
     if (random.chance(this.faults.hang)) {
