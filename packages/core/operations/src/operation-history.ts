@@ -73,7 +73,7 @@ export class OperationHistory {
     const make = (recordId: string) => this.#make(recordId, executed, result, wallSeconds);
     this.#adoptPersisted(result);
     this.#trackRecovery(operation);
-    if (operation === 'start' || operation === 'stop') this.#forgetMigration();
+    if (this.#outdatesMigration(executed, result)) this.#forgetMigration();
     if (this.#isMigrationCheck(executed, result)) {
       // A running instance keeps its start record, which also shows that earlier failures were recovered.
       this.#put(make(`${id}${MIGRATION_CHECK}`));
@@ -150,6 +150,20 @@ export class OperationHistory {
       last.callId > failure.callId
     )
       this.#put({ ...last, id: `${id}_promote_0` });
+  }
+
+  /**
+   * Returns true if a result shows that the instance has been started or stopped since its migration. Its absence here
+   * then no longer means that it has arrived on the target.
+   */
+  #outdatesMigration(executed: ExecutedOperation, result: AgentResult): boolean {
+    const { id } = this.resource;
+    const last = this.#records.get(`${id}_last_0`);
+    // The result of an action by hand is recorded as that of a probe.
+    const begun = last?.opStatus === OP_STATUS.pending ? last.operation : undefined;
+    if ([executed.operation, begun].some((each) => each === 'start' || each === 'stop')) return true;
+    const hasStayed = this.#records.get(`${id}${MIGRATION_CHECK}`)?.rcCode === OCF.ok;
+    return hasStayed && isConclusiveProbe(executed, result) && !isRunning(result);
   }
 
   #isMigrationCheck(executed: ExecutedOperation, result: AgentResult): boolean {

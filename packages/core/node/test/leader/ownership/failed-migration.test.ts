@@ -241,6 +241,22 @@ describe('after a failed migration', () => {
     expect(cluster.where('vm')).toEqual(['n2']);
   });
 
+  test('its remains on the target are stopped if it stayed on the source and is stopped there by hand', () => {
+    const cluster = new Guests();
+    cluster.failWith(['n2', 'n3']);
+    cluster.slow.set('n2 monitor vm', 5000);
+    cluster.load(MOVE, 500);
+    for (const name of ['n1', 'n2']) cluster.kill(name, false);
+    cluster.slow.clear();
+    const resource = { id: 'vm', class: 'ocf', provider: 'test', type: 'Dummy' };
+    const attributes = { at: '/srv/vm' };
+    cluster.request('n3', { kind: 'resourceAction', action: 'stop', resource, attributes, timeoutMs: 9000 });
+    cluster.run(300);
+    for (const name of ['n1', 'n2']) cluster.boot(name);
+    cluster.run(20_000);
+    expect(cluster.calls).toEqual(['migrate_to@n3', 'stop@n3', 'stop@n2', 'start@n2']);
+  });
+
   test('a guest that is found nowhere is started', () => {
     const cluster = new Guests();
     cluster.failWith([]);
