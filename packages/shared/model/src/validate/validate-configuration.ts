@@ -13,6 +13,7 @@ import { findCloneRestarts } from './find-clone-restarts.ts';
 import { findGuaranteeErrors } from './find-guarantee-errors.ts';
 import { findHiddenCharacters } from './find-hidden-characters.ts';
 import { findIneffectiveSettings } from './find-ineffective-settings.ts';
+import { findLongValues } from './find-long-values.ts';
 import { findLoops } from './find-loops.ts';
 import { findPasswordErrors } from './find-password-errors.ts';
 import { findPrimaryPulls } from './find-primary-pulls.ts';
@@ -60,6 +61,7 @@ export function validateConfiguration(
     ...findSharedAddresses(configuration),
     ...sharedDataWarnings(configuration, options.nodes),
     ...findProposalErrors(entities),
+    ...findLongValues(entities),
     ...findGuaranteeErrors(configuration),
     ...findHiddenCharacters(entities),
     ...findPasswordErrors(configuration),

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { parseCib, readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
 import { APPLIED_OPTIONS } from '../../src/configuration/cluster-options.ts';
-import { validateConfiguration } from '../../src/index.ts';
+import { LIMITS, validateConfiguration } from '../../src/index.ts';
 import { OPERATION_META, RESOURCE_META } from '../../src/validate/known-names.ts';
 
 /** Returns the validation errors of a configuration with the given resources and one cluster option. */
@@ -123,4 +123,23 @@ test('a template of systemd needs an instance', () => {
   expect(unit('web@')).toEqual(['a: web@ is a template; name an instance, as in web@NAME']);
   expect(unit('web@.socket')).toHaveLength(1);
   expect([...unit('web@main'), ...unit('postfix@-')]).toEqual([]);
+});
+
+test('a value that the daemon would refuse as too long is an error, wherever it stands', () => {
+  const problems = (text: string): string[] =>
+    validateConfiguration(readConfiguration(text)).errors.map(({ problem }) => problem);
+  const longest = 'x'.repeat(LIMITS.valueLength);
+  expect(problems(`primitive a ocf:acme:web meta note=${longest}`)).toEqual([]);
+  expect(problems(`primitive a ocf:acme:web meta note=${longest}x`)).toEqual([
+    'a: note is longer than 262144 characters',
+  ]);
+  expect(problems(`primitive a ocf:acme:web description=${longest}x`)).toEqual([
+    'a: description is longer than 262144 characters',
+  ]);
+  expect(problems(`node n1 attributes note=${longest}x`)).toEqual([
+    'n1: note is longer than 262144 characters',
+  ]);
+  expect(problems(`primitive a ocf:acme:web params note=${longest}x`)).toEqual([
+    'a: the parameter note is longer than the 131071 bytes that Linux allows',
+  ]);
 });
