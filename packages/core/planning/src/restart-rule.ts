@@ -1,5 +1,4 @@
-import { type ConfigurationFacts, ownershipSubject, parseDurationMs, scoreOr } from '@holdfast/model';
-import { crashLoopAttribute } from '@holdfast/policy-engine';
+import { type ConfigurationFacts, ownershipSubject, parseDurationMs } from '@holdfast/model';
 
 /*
  * When a failed instance runs again. Each node keeps one streak per instance in a transient attribute, so it outlasts a
@@ -95,13 +94,6 @@ function streaksIn(attributes: Readonly<Record<string, string>>): Map<string, St
     const [, instance] = STREAK.exec(name) ?? [];
     const streak = instance === undefined ? undefined : parseStreak(value);
     if (instance !== undefined && streak) streaks.set(instance, streak);
-  }
-  // A node older than 0.13.0 reports only that there is a crash loop, so all its failures count.
-  for (const [name, value] of Object.entries(attributes)) {
-    const [, key, instance = ''] = /^fail-count-((.+)#.+)$/.exec(name) ?? [];
-    if (key === undefined || streaks.has(instance) || !(crashLoopAttribute(instance) in attributes)) continue;
-    const lastMs = 1000 * Number(attributes[`last-failure-${key}`] ?? 0);
-    streaks.set(instance, { failures: scoreOr(value, 0), retries: 0, beganMs: 0, lastMs: lastMs || 0 });
   }
   return streaks;
 }

@@ -105,7 +105,7 @@ export class StartRetries {
     return parseStreak(this.#planner.reports.get(node)?.attributes[streakAttribute(id)]);
   }
 
-  /** A failed probe and a node older than 0.13.0 begin no streak. The wait then begins when the failure is seen. */
+  /** A failed probe begins no streak. The wait then begins when the failure is seen. */
   #remainingMs(id: string, nodes: readonly string[], hasBegun = false): number | undefined {
     const { replica, wallMs } = this.#context;
     const none = { failures: 0, retries: 0, beganMs: 0, lastMs: hasBegun ? 0 : wallMs };
