@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { unlessAbsent } from '@holdfast/agent-sdk';
+import { listPids } from '@holdfast/linux';
 
 /** A mounted filesystem, as /proc/self/mountinfo shows it (proc(5)). */
 export interface Mount {
@@ -53,9 +54,7 @@ export function otherNamespaces(): { readonly pid: number; readonly mounts: read
     return [{ pid, mounts }];
   };
   // The mount table of an exiting process gives EINVAL.
-  return listProcesses().flatMap(
-    (pid) => unlessAbsent(() => inspect(pid), ['EINVAL', 'EACCES', 'EPERM']) ?? [],
-  );
+  return listPids().flatMap((pid) => unlessAbsent(() => inspect(pid), ['EINVAL', 'EACCES', 'EPERM']) ?? []);
 }
 
 /** Decodes the octal escapes that the kernel uses for spaces, tabs, newlines and backslashes in paths. */
@@ -104,11 +103,7 @@ export function resolvePath(path: string): string {
 /** Returns the pids of processes that use files in a directory tree and so prevent its unmount. */
 export function usersOf(directory: string): number[] {
   const isInside = (path: string) => path === directory || path.startsWith(`${directory}/`);
-  return listProcesses().filter((pid) => pid > 1 && pid !== process.pid && pathsUsedBy(pid).some(isInside));
-}
-
-function listProcesses(): number[] {
-  return readdirSync('/proc').map(Number).filter(Number.isInteger);
+  return listPids().filter((pid) => pid > 1 && pid !== process.pid && pathsUsedBy(pid).some(isInside));
 }
 
 function pathsUsedBy(pid: number): string[] {

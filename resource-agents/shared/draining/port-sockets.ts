@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { unlessAbsent } from '@holdfast/agent-sdk';
 import { checkTcp } from '@holdfast/executor/host';
+import { listPids } from '@holdfast/linux';
 
 /** The states of sockets, as numbered in /proc/net/tcp. */
 const STATE = { established: '01', synReceived: '03', listening: '0A' } as const;
@@ -33,7 +34,7 @@ export async function isPortOpen(port: number): Promise<boolean> {
 /** Returns a directory in /proc for each other network namespace that has a process. */
 function otherNetworks(): string[] {
   const found = new Map<string, string>();
-  for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name)))
+  for (const pid of listPids())
     found.set(
       unlessGone(() => readlinkSync(`/proc/${pid}/ns/net`)),
       `/proc/${pid}/net`,

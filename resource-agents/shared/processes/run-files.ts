@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { unlessAbsent } from '@holdfast/agent-sdk';
+import { readBootId } from '@holdfast/linux';
 import { replaceFileSync } from '@holdfast/store/files';
 
 /**
@@ -43,5 +44,5 @@ export function readIfPresent(path: string): string | undefined {
 
 /** Returns the boot id, which is needed because the run directory is not always cleared at boot. */
 export function bootId(): string {
-  return unlessAbsent(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) || 'this boot';
+  return unlessAbsent(readBootId) || 'this boot';
 }

@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
+import { readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { AgentError, findProcess, unlessAbsent } from '@holdfast/agent-sdk';
+import { listPids } from '@holdfast/linux';
 
 /** The errors of /proc for a process that this user may not inspect. */
 export const DENIED = ['EACCES', 'EPERM'];
@@ -18,9 +19,7 @@ export function postmasterPid(pgdata: string): number | undefined {
  * postmaster is found by its command line, and the backends by sharing its working directory.
  */
 export function serverProcesses(pgdata: string): number[] {
-  const servers = readdirSync('/proc')
-    .map(Number)
-    .filter((pid) => pid > 1 && isServer(pid) && !isInContainer(pid, pgdata));
+  const servers = listPids().filter((pid) => pid > 1 && isServer(pid) && !isInContainer(pid, pgdata));
   const postmasters = new Set(servers.filter((pid) => dataDirectoryOf(pid) === resolve(pgdata)));
   const directories = new Set(
     [pgdata, ...[...postmasters].map(cwdOf)].map(fileId).filter((id) => id !== undefined),

@@ -1,5 +1,5 @@
-import { readdir, readFile, readlink } from 'node:fs/promises';
-import { parseProcessStat } from '@holdfast/linux';
+import { readFile, readlink } from 'node:fs/promises';
+import { listPids, parseProcessStat } from '@holdfast/linux';
 import { resourceIdOf } from '@holdfast/model';
 import type { ProcessRunner } from '@holdfast/ports';
 
@@ -63,9 +63,7 @@ async function processesOf({ resource, socket }: Victim): Promise<number[]> {
   const parents = new Map<number, number>();
   const marked: number[] = [];
   const ownFiles = await readlink('/proc/self/ns/mnt');
-  for (const name of await readdir('/proc')) {
-    const pid = Number(name);
-    if (!Number.isInteger(pid)) continue;
+  for (const pid of listPids()) {
     try {
       const stat = parseProcessStat(await readFile(`/proc/${pid}/stat`, 'latin1'));
       if (stat === undefined) continue;

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { readProcessStat } from '@holdfast/linux';
+import { readFileSync } from 'node:fs';
+import { listPids, readProcessStat } from '@holdfast/linux';
 import { OPERATION_MARK } from './spawn-protocol.ts';
 
 /** A process as listed in /proc. */
@@ -25,8 +25,7 @@ const PREFIX = `${OPERATION_MARK}=`;
  */
 export function listProcesses(): ProcessEntry[] | undefined {
   try {
-    const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);
-    return pids.flatMap((pid) => processEntry(pid) ?? []);
+    return listPids().flatMap((pid) => processEntry(pid) ?? []);
   } catch {
     return undefined;
   }

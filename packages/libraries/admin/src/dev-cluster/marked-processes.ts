@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { readProcessStat } from '@holdfast/linux';
+import { readFileSync } from 'node:fs';
+import { listPids, readProcessStat } from '@holdfast/linux';
 
 /** A development daemon or one of its descendants. */
 export interface MarkedProcess {
@@ -13,12 +13,11 @@ export interface MarkedProcess {
 /** Lists the processes that were started with HOLDFAST_DEV_NODE set to one of the markers. */
 export function listMarkedProcesses(markers: readonly string[]): MarkedProcess[] {
   const found: MarkedProcess[] = [];
-  for (const entry of readdirSync('/proc')) {
-    if (!/^\d+$/.test(entry)) continue;
-    const environment = readEnvironment(Number(entry));
+  for (const pid of listPids()) {
+    const environment = readEnvironment(pid);
     const marker = variableOf(environment, 'HOLDFAST_DEV_NODE');
     if (marker === null || !markers.includes(marker)) continue;
-    found.push({ pid: Number(entry), marker, resource: variableOf(environment, 'OCF_RESOURCE_INSTANCE') });
+    found.push({ pid, marker, resource: variableOf(environment, 'OCF_RESOURCE_INSTANCE') });
   }
   return found;
 }

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { readProcessStat } from '@holdfast/linux';
+import { readFileSync } from 'node:fs';
+import { listPids, readBootId, readProcessStat } from '@holdfast/linux';
 import { unlessAbsent } from '../absence.ts';
 
 /** A live process on this host. Zombies are excluded because they run no code. */
@@ -17,7 +17,7 @@ const DENIED = ['EACCES', 'EPERM'];
 
 /** Lists all processes on this host. @throws AgentError */
 export function listProcesses(): HostProcess[] {
-  return procPids().flatMap((pid) => readProc(pid, DENIED) ?? []);
+  return listPids().flatMap((pid) => readProc(pid, DENIED) ?? []);
 }
 
 /** Returns the process with this pid, if it is alive. @throws AgentError if that is unknown */
@@ -31,16 +31,10 @@ export function findProcess(pid: number): HostProcess | undefined {
  */
 export function findByEnvironment(name: string, value: string): number[] {
   const wanted = `${name}=${value}`;
-  return procPids().filter((pid) => {
+  return listPids().filter((pid) => {
     const environment = unlessAbsent(() => readFileSync(`/proc/${pid}/environ`, 'latin1'), DENIED) ?? '';
     return `\0${environment}`.includes(`\0${wanted}\0`) && readProc(pid);
   });
-}
-
-function procPids(): number[] {
-  return readdirSync('/proc')
-    .map(Number)
-    .filter((pid) => Number.isInteger(pid));
 }
 
 function readProc(pid: number, ignored: readonly string[] = []): HostProcess | undefined {
@@ -54,6 +48,6 @@ let knownBootId: string | undefined;
 
 /** Returns the boot id. Process start times are relative to boot, so they are unique only with it. */
 function bootId(): string {
-  knownBootId ??= unlessAbsent(() => readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) ?? '';
+  knownBootId ??= unlessAbsent(readBootId) ?? '';
   return knownBootId;
 }

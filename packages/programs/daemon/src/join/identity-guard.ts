@@ -1,8 +1,8 @@
+import { readBootId } from '@holdfast/linux';
 import { EMPTY_CONFIGURATION, HoldfastError, mentionsGuarantee } from '@holdfast/model';
 import { type ClusterNode, hasBootedSince } from '@holdfast/node';
 import type { TransportPeer } from '@holdfast/ports';
 import { STANDING_PROTOCOL } from '@holdfast/protocol';
-import { readBootId } from '../lifecycle/boot-id.ts';
 import type { NodeRuntimeOptions } from '../lifecycle/runtime-options.ts';
 import { identityWitnesses, linkedPeers } from '../peers/node-reach.ts';
 import { encodeJson } from '../peers/peer-json.ts';

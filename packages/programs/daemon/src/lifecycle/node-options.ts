@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+import { readBootId } from '@holdfast/linux';
 import type { FirstRecord } from '@holdfast/node';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
-import { readBootId } from './boot-id.ts';
 import type { DaemonIdentity, NodeAdapters } from './node-adapters.ts';
 
 /** Builds the options with which the node core starts a new incarnation. */

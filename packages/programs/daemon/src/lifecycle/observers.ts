@@ -3,6 +3,7 @@ import { AlertDispatcher, IncidentManager, LeaderlessWatch, OutageWatch } from '
 import { DrillCoordinator, type OutOfBandRunner } from '@holdfast/drills';
 import type { EarlyWarningMonitor } from '@holdfast/early-warning';
 import { busyService, runningSystemctl, takeDueReload, UnitGuards, UnitPermits } from '@holdfast/executor';
+import { readBootId } from '@holdfast/linux';
 import type { ClusterNode } from '@holdfast/node';
 import {
   type DaemonView,
@@ -25,7 +26,6 @@ import { RecordCleaner } from '../readiness/record-cleaner.ts';
 import { SbdWatcher } from '../readiness/sbd-watcher.ts';
 import { UnitWatcher } from '../readiness/unit-watcher.ts';
 import { ResolvingAlertSender } from '../secrets/resolving-alert-sender.ts';
-import { readBootId } from './boot-id.ts';
 import type { Runners } from './node-adapters.ts';
 import type { Observer } from './observer.ts';
 import type { NodeRuntimeOptions } from './runtime-options.ts';
