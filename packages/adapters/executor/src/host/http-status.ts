@@ -2,9 +2,11 @@ import type { RequestOptions } from 'node:http';
 
 /** Node's default of 16 KiB is less than some applications send. */
 const MAX_HEADER_BYTES = 256 * 1024;
+/** A server logs an error if the connection closes before its body is sent, but a body may be endless. Milliseconds. */
+const BODY_MS = 500;
 
 /**
- * Sends a GET request on a new connection, and returns the status of the final response without reading its body.
+ * Sends a GET request on a new connection, and returns the status of the final response. Its body is discarded.
  * A certificate is not verified: services are checked at addresses that their certificates do not name, and a failover
  * would not cure one that has expired.
  */
@@ -22,12 +24,17 @@ export function httpStatus(target: RequestOptions, signal: AbortSignal): Promise
       // Health pages that are shell scripts often end their lines without a carriage return.
       insecureHTTPParser: true,
     };
+    let status: number | undefined;
     client
       .get(options, (response) => {
-        response.destroy();
-        resolve(response.statusCode ?? 0);
+        status = response.statusCode ?? 0;
+        const timer = setTimeout(() => response.destroy(), BODY_MS);
+        response.resume().on('close', () => {
+          clearTimeout(timer);
+          resolve(response.statusCode ?? 0);
+        });
       })
-      .on('error', reject)
+      .on('error', (error) => (status === undefined ? reject(error) : resolve(status)))
       .on('upgrade', (response, socket) => {
         socket.destroy();
         resolve(response.statusCode ?? 0);

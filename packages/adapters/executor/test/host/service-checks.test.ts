@@ -59,3 +59,18 @@ test('a server with a self-signed certificate for another name is healthy', asyn
   expect(invalidCheckIn({ ready_http: url })).toBeUndefined();
   expect(await checkHttp(new URL(url), TIMEOUT_MS)).toBeUndefined();
 });
+
+test('a server can send its body after its headers', async () => {
+  const { promise: isSent, resolve } = Promise.withResolvers<boolean>();
+  const server = createHttpServer((_, response) => {
+    response.on('close', () => resolve(response.writableFinished)).flushHeaders();
+    setTimeout(() => response.end('ok'), 50);
+  });
+  expect(await checkHttp(new URL(`http://127.0.0.1:${await portOf(server)}/`), TIMEOUT_MS)).toBeUndefined();
+  expect(await isSent).toBe(true);
+});
+
+test.each([TIMEOUT_MS, 400])('a server with an endless body is healthy within %d ms', async (timeoutMs) => {
+  const server = createHttpServer((_, response) => response.write('event'));
+  expect(await checkHttp(new URL(`http://127.0.0.1:${await portOf(server)}/`), timeoutMs)).toBeUndefined();
+});
