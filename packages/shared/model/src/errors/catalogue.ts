@@ -466,7 +466,7 @@ export const CATALOGUE = {
     what: 'the cluster waits for {nodes}',
     why: 'its store is from a version before 0.12.0, and is migrated when all nodes run this version',
     action:
-      'upgrade and start those nodes; if one is gone, use "holdfast node confirm" and "holdfast cluster remove"',
+      'upgrade and start those nodes, and wait until they have joined; if one is gone, use "holdfast node confirm" and "holdfast cluster remove"',
     exitCode: EXIT.unsafe,
   },
   RECOVERY_REFUSED: {
