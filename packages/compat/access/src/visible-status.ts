@@ -24,7 +24,8 @@ export function visibleStatus(status: StatusReport, rights: EffectivePermissions
   const { seesSection } = view;
   const { object: _, ...votes } = status.votes;
   const { recovery, ...cluster } = status.cluster;
-  const { leader, answeredBy, fencing, forecast, tickets, incidents, linkQuality, readiness } = status;
+  const { leader, answeredBy, fencing, forecast, tickets, incidents, linkQuality, readiness, transition } =
+    status;
   const shown = <T>(list: readonly T[]) => list.filter((each) => seesSection && !view.mentionsHidden(each));
   return {
     ...status,
@@ -43,6 +44,9 @@ export function visibleStatus(status: StatusReport, rights: EffectivePermissions
       history: shown(fencing.history),
       ...(fencing.unreached && { unreached: shown(fencing.unreached) }),
     },
+    ...(transition?.resources && {
+      transition: { ...transition, resources: transition.resources.filter((id) => view.seesResource(id)) },
+    }),
     ...(tickets && { tickets: shown(tickets) }),
     ...(readiness && { readiness: shown(readiness) }),
     ...(incidents && { incidents: shown(incidents) }),

@@ -26,4 +26,5 @@ export {
 export * from './resource-health.ts';
 export { afterFailedStarts, resourceProblems } from './resource-problems.ts';
 export { runbookOf } from './runbooks.ts';
+export { isSettled, type SettledScope, whyUnsettled } from './settled.ts';
 export { ticketStateText } from './ticket-text.ts';

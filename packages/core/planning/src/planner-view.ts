@@ -20,6 +20,8 @@ export interface PlannerView extends Pick<Planning, 'view' | 'viewWithout'> {
   readonly state: 'idle' | 'computing' | 'running' | 'blocked';
   /** Whether no transition is in progress and none needs to be computed. */
   readonly isAtRest: boolean;
+  /** Returns the log index that the newest plan takes into account, and the resources on which it has yet to act. */
+  coverage(): { readonly index: number; readonly resources: readonly string[] };
   /** The error of the last policy engine run for a transition; undefined if it succeeded. */
   readonly problem: string | undefined;
   /** The last transitions, newest first. */

@@ -106,6 +106,7 @@ export class LeaderApi {
         return;
       case 'fail':
         respond(orderFailure(this.#context, leadership.reports, request));
+        leadership.receipts.request(request.node);
         return;
       case 'fence':
         fenceOnRequest(this.#context, leadership, request, respond);
@@ -164,7 +165,7 @@ export class LeaderApi {
         );
         return;
       case 'attribute':
-        this.#attribute(request, respond);
+        this.#attribute(leadership, request, respond);
         return;
       case 'preview':
         afterTicketCheck(leadership, respond, () =>
@@ -280,6 +281,7 @@ export class LeaderApi {
       clearFailures(this.#context, { resource, operation, node });
       if (request.refresh) orderReprobe(this.#context, leadership.reports, { resource, node });
     }
+    leadership.receipts.request(node);
     if (request.refresh && (node === undefined || replica.state.members.get(node)?.status === 'lost'))
       leadership.planner.outdatedProbes.refreshed(targets);
     leadership.fencing.backOff.forget();
@@ -319,7 +321,11 @@ export class LeaderApi {
     });
   }
 
-  #attribute(request: Extract<ApiRequest, { kind: 'attribute' }>, respond: Respond): void {
+  #attribute(
+    leadership: Leadership,
+    request: Extract<ApiRequest, { kind: 'attribute' }>,
+    respond: Respond,
+  ): void {
     const { node, name, value, lifetime, dampenMs } = request;
     const { replica, outbox } = this.#context;
     if (lifetime === 'forever') {
@@ -343,6 +349,7 @@ export class LeaderApi {
       value,
       ...(dampenMs === undefined ? {} : { dampenMs }),
     });
+    leadership.receipts.request(node);
     respond({ ok: true, value: null });
   }
 }

@@ -15,7 +15,7 @@ export { StrandedServices } from './drain/stranded-services.ts';
 export type { LeaderView } from './leader-view.ts';
 export { type ForecastSources, LossForecaster } from './loss-forecaster.ts';
 export { NewestReport } from './newest-report.ts';
-export { plannedSteps } from './planned-steps.ts';
+export { changedResources, plannedSteps } from './planned-steps.ts';
 export { QuorumRecorder } from './quorum-recorder.ts';
 export { ResourceStateCache } from './resource-state-cache.ts';
 export { STATUS_TOPIC, StatusPublisher } from './status-publisher.ts';

@@ -9,5 +9,7 @@ export interface LeaderView extends ReadOnlyLeader {
   readonly planner: PlannerView;
   readonly reading: ResourceStateCache;
   readonly losses: Pick<LossForecaster, 'latest' | 'isAnyUnfenceable'>;
+  /** Whether a node has yet to report the effect of a request that is not in the log. */
+  readonly receipts: { readonly isAwaited: boolean };
   readonly degradedSince: DegradedTracker;
 }

@@ -1,4 +1,4 @@
-import type { ActionGraph, GraphAction } from '@holdfast/model';
+import { type ActionGraph, type ConfigurationFacts, type GraphAction, resourceIdOf } from '@holdfast/model';
 import type { PlannedStep } from '@holdfast/protocol';
 import { executingNode } from '@holdfast/transition';
 
@@ -18,6 +18,12 @@ export function plannedSteps({ synapses }: ActionGraph): readonly PlannedStep[] 
       resource: action.resource?.id ?? '',
       node: executingNode(action),
     }));
+}
+
+/** Returns the resources that some actions change, with their groups, clones and bundles. */
+export function changedResources(actions: readonly GraphAction[], facts: ConfigurationFacts): string[] {
+  const ids = actions.filter(isShown).flatMap(({ resource }) => (resource ? resourceIdOf(resource.id) : []));
+  return [...new Set(ids.flatMap((id) => [id, ...(facts.primitives.get(id)?.parents ?? [])]))].sort();
 }
 
 function isShown({ kind, operation, resource }: GraphAction): boolean {

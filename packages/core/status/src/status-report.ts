@@ -206,9 +206,10 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
     transition: leadership
       ? {
           id: leadership.current.id,
-          state: leadership.planner.state,
+          state: leadership.receipts.isAwaited ? 'computing' : leadership.planner.state,
           pending: leadership.current.pendingCount,
           done: leadership.current.doneCount,
+          ...leadership.planner.coverage(),
         }
       : null,
     ...warningFields([

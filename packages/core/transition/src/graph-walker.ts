@@ -128,6 +128,13 @@ export class GraphWalker {
     return [...this.#entries.values()].map(({ synapse }) => synapse.action);
   }
 
+  /** Returns the actions that wait or are in flight. */
+  openActions(): GraphAction[] {
+    return [...this.#entries.values()].flatMap(({ state, synapse }) =>
+      state === 'waiting' || state === 'inFlight' ? synapse.action : [],
+    );
+  }
+
   /** Returns whether any waiting or in-flight action satisfies `matches`. */
   hasOpen(matches: (action: GraphAction) => boolean): boolean {
     for (const { state, synapse } of this.#entries.values()) {

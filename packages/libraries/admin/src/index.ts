@@ -183,6 +183,6 @@ export { waitForGuests } from './status/wait-for-guests.ts';
 export { type Goal, waitForOutcome } from './status/wait-for-outcome.ts';
 export { waitForStatus } from './status/wait-for-status.ts';
 export { isTicketReleased, releasedResources, waitForTicketRelease } from './status/wait-for-ticket.ts';
-export { checkCanEmpty, obstacleTo } from './status/wait-obstacle.ts';
+export { checkCanEmpty, obstacleTo, unfencedNode } from './status/wait-obstacle.ts';
 export { waitUntilStable } from './status/wait-until-stable.ts';
 export { wrapText } from './status/wrap-text.ts';

@@ -104,9 +104,9 @@ export class ControlClient {
     this.#awaitElection = options.awaitElection;
   }
 
-  /** Returns the cluster status as known to this node, including its age. */
-  status(options?: CallOptions): Promise<StatusReport> {
-    return this.#call('status', undefined, options);
+  /** Returns the cluster status as known to this node, including its age, or with `leader` as the leader has it now. */
+  status(options?: CallOptions & { readonly leader?: boolean }): Promise<StatusReport> {
+    return this.#call('status', options?.leader ? { leader: true } : {}, options);
   }
 
   /** Returns the daemon's own state, even if it is not in a cluster. */

@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { banNode, type ConfigurationDraft, clearMoves, movesOf, preferNode } from '@holdfast/formats';
+import { isSettled } from '@holdfast/health';
 import { type Configuration, HoldfastError, primitivesOf } from '@holdfast/model';
 import {
   type DrillHome,
@@ -152,11 +153,7 @@ export class DrillRun {
         this.#watch.outages(startMs, Infinity).length > 0
       )
         lifecycle.send('noticed');
-      if (
-        lifecycle.state === 'disturbing' ||
-        !this.#watch.isUpFor(STEADY_MS) ||
-        status.transition?.state !== 'idle'
-      )
+      if (lifecycle.state === 'disturbing' || !this.#watch.isUpFor(STEADY_MS) || !isSettled(status))
         return false;
       if (kind === 'node' && status.nodes.find(({ name }) => name === source)?.state !== 'online') {
         lifecycle.send('nodeDown');
@@ -255,7 +252,7 @@ async function waitForIdle(
 ): Promise<StatusReport> {
   const deadlineMs = performance.now() + TIMEOUTS_MS.back;
   let status = await actions.status();
-  while (performance.now() < deadlineMs && !(isWanted(status) && status.transition?.state === 'idle')) {
+  while (performance.now() < deadlineMs && !(isWanted(status) && isSettled(status))) {
     await setTimeout(POLL_INTERVAL_MS);
     status = await actions.status().catch(() => status);
   }

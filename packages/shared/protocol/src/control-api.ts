@@ -81,7 +81,13 @@ interface Origin {
  */
 export interface ControlApi {
   /** Returns the cluster status as known to this node, including its age. */
-  status: { response: StatusReport };
+  status: {
+    request: {
+      /** Whether to fetch the present status from the leader, if there is one. @default false */
+      readonly leader?: boolean;
+    };
+    response: StatusReport;
+  };
   /**
    * Streams the status and the events of this node. `status` is sent at the start, after each change, and otherwise
    * every 5 seconds. Events that occur while no stream is open are not replayed.

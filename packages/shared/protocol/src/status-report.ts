@@ -59,6 +59,10 @@ export interface StatusReport {
     readonly state: 'idle' | 'computing' | 'running' | 'blocked';
     readonly pending: number;
     readonly done: number;
+    /** The log index of the newest change that the transition takes into account. Absent before 0.14.0. */
+    readonly index?: number;
+    /** The resources on which it has yet to act, with their groups, clones and bundles. Absent before 0.14.0. */
+    readonly resources?: readonly string[];
   } | null;
   /** What the leader and the responding node are waiting for; absent if nothing. */
   readonly waits?: readonly WaitReport[];

@@ -1,5 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
+import { isSettled } from '@holdfast/health';
 import { type Configuration, parseDurationMs, type Resource, resourceIdOf } from '@holdfast/model';
+import type { StatusReport } from '@holdfast/protocol';
 import { editCib } from '../cib/cib-edit.ts';
 import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import {
@@ -268,16 +270,21 @@ const POLL_INTERVAL_MS = 250;
 
 async function waitForIdle(given: GivenOptions, cluster: Cluster): Promise<ToolResult> {
   const endMs = performance.now() + (parseDurationMs(given.get('timeout') ?? '') ?? WAIT_TIMEOUT_MS);
-  // Two idle polls are required, because the transition for a very recent change may not exist yet.
-  for (let quiet = 0; ;) {
-    const { transition, leader } = await cluster.status();
-    const isQuiet = transition === null || transition.state === 'idle' || transition.state === 'blocked';
-    quiet = leader !== null && isQuiet ? quiet + 1 : 0;
-    if (quiet > 1) return succeed('');
+  for (;;) {
+    if (await hasSettled(cluster)) return succeed('');
     if (performance.now() >= endMs)
       throw new CommandFailure(EXIT.timeout, 'Error performing operation: Timer expired');
     await setTimeout(POLL_INTERVAL_MS);
   }
+}
+
+async function hasSettled(cluster: Cluster): Promise<boolean> {
+  // Nothing acts on a CIB file.
+  if (cluster.fileHeader?.()) return true;
+  if (!isSettled(await cluster.status())) return false;
+  // This node's copy of the status can predate the last change.
+  const atLeader = await cluster.request({ kind: 'status', ofLeader: true });
+  return atLeader.ok && isSettled(atLeader.value as StatusReport);
 }
 
 /** Finds a resource by its id or the id of one of its clone instances. @throws CommandFailure */

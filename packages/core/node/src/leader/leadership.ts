@@ -39,6 +39,7 @@ import { MaintenanceExpiry } from './maintenance-expiry.ts';
 import { Admissions } from './nodes/admissions.ts';
 import { AttributeCoordinator } from './nodes/attribute-coordinator.ts';
 import { FeatureLevels } from './nodes/feature-levels.ts';
+import { OrderReceipts } from './nodes/order-receipts.ts';
 import { RebootedDlmMembers } from './nodes/rebooted-dlm-members.ts';
 import { ReportResync } from './nodes/report-resync.ts';
 import { UnsafeRecoveryAcks } from './nodes/unsafe-recovery-acks.ts';
@@ -69,6 +70,7 @@ export class Leadership {
   /** The nodes that can run fence agents, and the devices that they reach. */
   readonly hosts: FenceHosts;
   readonly tickets: TicketRevoker;
+  readonly receipts: OrderReceipts;
   readonly #losses: LossForecaster;
   readonly #ownership: OwnershipTracker;
   readonly #found: DiscoveredInstances;
@@ -103,6 +105,7 @@ export class Leadership {
       { hosts, leases, service: fenceService },
       earlier?.fencing.history,
     );
+    this.receipts = new OrderReceipts(context);
     this.current = new ActiveTransitions(context);
     this.schedule = new TransitionSchedule(readOnly(context), this.current as RunningTransitions, outbox.log);
     this.#ownership = new OwnershipTracker(context, reports, this.current);
@@ -144,6 +147,7 @@ export class Leadership {
       planner: plans,
       reading: new ResourceStateCache(readOnly(context), reports, plans),
       losses: this.#losses,
+      receipts: this.receipts,
       degradedSince: new DegradedTracker(earlier),
     };
     const replan = (reason: string) => schedule.invalidateAndRetry(reason, 'request');
@@ -220,6 +224,7 @@ export class Leadership {
     this.#compareHash(from, report);
     if (record?.incarnation !== report.incarnation) return;
     this.tickets.received(from, report);
+    this.receipts.reported(from, report);
     const attributesChanged =
       report.attributes !== null && this.#attributes.reported(from, before, report.dampening);
     this.fencing.recordReportedRuns(from, report.fencings ?? []);

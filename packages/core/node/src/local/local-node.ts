@@ -236,7 +236,8 @@ export class LocalNode implements MemberFacts {
     else this.#received.push({ to: from, term, transition, actions: [command.action.id] });
   }
 
-  barrier({ term, transition }: Barrier): void {
+  barrier({ term, transition, receipt }: Barrier): void {
+    if (receipt !== undefined) this.#reporter.confirm(term, receipt);
     this.operations.intake.guard.raise(term, transition);
     this.operations.changes.forced = true;
   }

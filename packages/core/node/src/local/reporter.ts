@@ -28,6 +28,7 @@ export class Reporter {
   /** Outlasts a request to start over, which a leader repeats for as long as no report reaches it. */
   #unacknowledgedSinceMs: number | undefined;
   #repeatAtMs = 0;
+  #receipt: { readonly term: number; readonly receipt: number } | undefined;
 
   constructor(operations: OperationExecutor, repeatMs: number) {
     this.#operations = operations;
@@ -51,6 +52,11 @@ export class Reporter {
     this.#full = true;
     if (this.#outstanding) this.#operations.changes.results.unshift(...this.#outstanding.results);
     this.#outstanding = undefined;
+  }
+
+  /** Makes the next report show that it is newer than a leader's barrier. */
+  confirm(term: number, receipt: number): void {
+    this.#receipt = { term, receipt };
   }
 
   acknowledged(term: number, sequence: number): void {
@@ -110,6 +116,7 @@ export class Reporter {
       full,
       unsolicited: changes.unsolicited,
       obeyed: operations.intake.guard.obeyed,
+      ...(this.#receipt?.term === this.#term && { receipt: this.#receipt.receipt }),
       histories: slots.map((slot) => slot.toReport()),
       removed: full ? [] : [...changes.removed],
       attributes: withAttributes ? attributes.toRecord() : null,

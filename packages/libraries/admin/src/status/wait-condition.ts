@@ -1,6 +1,6 @@
 import type { StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
-import { assess, isUnheard, sentenceOf } from '@holdfast/health';
+import { assess, isSettled, isUnheard, sentenceOf, whyUnsettled } from '@holdfast/health';
 import { HoldfastError, resolveNodeName } from '@holdfast/model';
 import { stripSentenceEnd } from './one-line-status.ts';
 import {
@@ -26,20 +26,14 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
     problem: (status) => `no quorum${status ? ` on ${status.answeredBy}` : ''}`,
   },
   idle: {
-    isMet: (status) =>
-      status.quorate &&
-      !isUnheard(status) &&
-      (status.transition === null || status.transition.state === 'idle'),
-    problem: (status) =>
-      status?.transition
-        ? `the cluster is ${status.transition.state}`
-        : 'no status was received from a leader',
+    isMet: isSettled,
+    problem: (status) => (status && whyUnsettled(status)) ?? 'no status was received from a leader',
   },
   well: {
     // A clone counts as running before the transition has started the instance of a node that has just returned.
-    isMet: (status) => assess(status).isWell && !isInTransition(status),
+    isMet: (status) => assess(status).isWell && isSettled(status),
     problem: (status) => {
-      if (status && assess(status).isWell) return 'a transition is in progress';
+      if (status && assess(status).isWell) return whyUnsettled(status) ?? 'a transition is in progress';
       const first = status && assess(status).problems.find(({ level }) => level !== 'note');
       if (first) return stripSentenceEnd(sentenceOf(first));
       return status ? 'not all resources are running yet' : 'no status was received';
@@ -82,10 +76,6 @@ export function readCondition(text: string): WaitCondition {
     `invalid condition "${text}": expected quorum, idle, well, RESOURCE=running, RESOURCE=stopped, ` +
     'RESOURCE=promoted, RESOURCE@NODE, NODE=online or NODE=offline';
   throw new HoldfastError('USAGE', { problem });
-}
-
-function isInTransition({ transition }: StatusReport): boolean {
-  return transition?.state === 'computing' || transition?.state === 'running';
 }
 
 /** Waits for a stop. A resource that is deleted meanwhile counts as stopped; one never seen is an error. */

@@ -1,5 +1,5 @@
 import type { ControlClient, StatusReport } from '@holdfast/client';
-import { isUnheard } from '@holdfast/health';
+import { isSettled, isUnheard } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import { MigrationWatch } from './migration-watch.ts';
 import { explainState, instancesOf, isRunning, isStopped, nodesOf, reportsOf } from './resource-state.ts';
@@ -74,8 +74,7 @@ function outcomeOf(
   watch: MigrationWatch,
   sources: readonly string[],
 ): string | undefined {
-  if (isStopped(status, id))
-    return status.transition?.state === 'idle' ? explainState(status, id) : undefined;
+  if (isStopped(status, id)) return isSettled(status) ? explainState(status, id) : undefined;
   const nodes = nodesOf(status, id);
   if (!isRunning(status, id) || nodes.length > 1 || nodes.some((node) => sources.includes(node)))
     return undefined;

@@ -1,7 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ControlClient, type ResourceReport, type StatusReport, warningsOf } from '@holdfast/client';
-import { assessResource, degradedInstances, isUnheard } from '@holdfast/health';
-import { HoldfastError, resourceIdOf } from '@holdfast/model';
+import { assessResource, degradedInstances, isUnheard, whyUnsettled } from '@holdfast/health';
+import { resourceIdOf } from '@holdfast/model';
 import { explainState, isStopped } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
 import { CERTAIN_MS, type Obstacle, obstacleTo, unfencedNode } from './wait-obstacle.ts';
@@ -26,29 +25,18 @@ export interface Accepted extends Goal {
   readonly timeoutMs: number;
 }
 
-/** A request without a log index shows in the status only after a moment, so a result must last. Milliseconds. */
-const CONFIRM_MS = 1000;
 /** A degraded instance may recover by its next monitor. Milliseconds. */
 const DEGRADED_MS = 15_000;
-const OPERATION = 'waiting for the result';
 
 /** Waits until the cluster has carried out a request. @throws HoldfastError WAIT_FAILED, TIMEOUT */
 export async function waitForOutcome(client: ControlClient, request: Accepted): Promise<void> {
-  const { timeoutMs, index = 0 } = request;
-  const deadlineMs = performance.now() + timeoutMs;
-  const isMet = (status: StatusReport) => whyOpen(status, request) === undefined;
-  const problem = (status: StatusReport | undefined) =>
-    (status && whyOpen(status, request)) ?? 'no current status was received';
-  const obstacle = (status: StatusReport) => obstacleOf(status, request);
-  for (let leftMs = timeoutMs; ;) {
-    await waitForStatus(client, isMet, { timeoutMs: leftMs, operation: OPERATION, problem, obstacle });
-    await sleep(CONFIRM_MS);
-    const status = await client.status();
-    if (status.appliedIndex >= index && isMet(status)) return;
-    leftMs = Math.ceil(deadlineMs - performance.now());
-    if (leftMs <= 0)
-      throw new HoldfastError('TIMEOUT', { operation: OPERATION, timeoutMs, problem: problem(status) });
-  }
+  await waitForStatus(client, (status) => whyOpen(status, request) === undefined, {
+    timeoutMs: request.timeoutMs,
+    operation: 'waiting for the result',
+    problem: (status) => (status && whyOpen(status, request)) ?? 'no current status was received',
+    obstacle: (status) => obstacleOf(status, request),
+    isConfirmed: true,
+  });
 }
 
 function whyOpen(status: StatusReport, request: Accepted): string | undefined {
@@ -64,10 +52,7 @@ function whyOpen(status: StatusReport, request: Accepted): string | undefined {
       : !witness && ((state === 'unclean' && awaitsFencing) || state === 'unknown' || state === 'pending'),
   );
   if (node) return `${node.name} is ${node.state === 'online' ? 'in standby' : node.state}`;
-  // `blocked` is also the state between a change and its transition, and lasts only while a start is refused.
-  const { state = 'idle' } = status.transition ?? {};
-  const isRefusing = state === 'blocked' && warningsOf(status).some(({ code }) => code === 'START_REFUSED');
-  return state === 'idle' || isRefusing ? undefined : `the cluster is ${state}`;
+  return whyUnsettled(status, { index: request.index });
 }
 
 function obstacleOf(status: StatusReport, request: Accepted): Obstacle | undefined {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
+import { isTransient } from '../configuration/timed-edit.ts';
 import type { Obstacle } from './wait-obstacle.ts';
 
 export interface WaitOptions {
@@ -11,6 +12,11 @@ export interface WaitOptions {
   readonly problem: (status: StatusReport | undefined) => string;
   /** Returns why the condition can no longer be met, which ends the wait. @default it always can */
   readonly obstacle?: (status: StatusReport) => Obstacle | undefined;
+  /**
+   * Whether the leader's present status must meet the condition too. A node's copy can predate a request that is not in
+   * the log, or that went through another node. @default false
+   */
+  readonly isConfirmed?: boolean;
   /** Called once per outage of the daemon, after which the connection is retried. @default the error is thrown */
   readonly onUnreachable?: (error: HoldfastError) => void;
 }
@@ -40,7 +46,8 @@ export async function waitForStatus(
         connectionError = undefined;
         if (item.kind !== 'status') continue;
         last = item.status;
-        if (condition(last)) return last;
+        if (condition(last) && (!options.isConfirmed || (await isMetAtLeader(client, condition, signal))))
+          return last;
         impasse.observe(options.obstacle?.(last));
       }
     } catch (error) {
@@ -53,6 +60,18 @@ export async function waitForStatus(
   if (!deadline.aborted)
     throw new HoldfastError('WAIT_FAILED', { operation, problem: impasse.signal.reason });
   throw connectionError ?? new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: problem(last) });
+}
+
+/** The next status leads to another attempt if the leader does not answer. */
+async function isMetAtLeader(
+  client: ControlClient,
+  condition: (status: StatusReport) => boolean,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const status = await client.status({ leader: true, signal }).catch((error: unknown) => {
+    if (!signal.aborted && !isTransient(error)) throw error;
+  });
+  return status !== undefined && condition(status);
 }
 
 /** Aborts its signal, with the problem as the reason, once an obstacle has lasted. */

@@ -1,6 +1,7 @@
-import { obstacleTo, readCondition, reportsOf, waitForStatus } from '@holdfast/admin';
+import { obstacleTo, readCondition, reportsOf, unfencedNode, waitForStatus } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { usageError } from '@holdfast/crmsh-pcs';
+import { isSettled } from '@holdfast/health';
 
 /**
  * Implements `--wait`: waits for each condition, and then until the cluster has finished reacting to the change.
@@ -21,13 +22,19 @@ export async function waitForEffect(
       timeoutMs: leftMs(),
       operation: `waiting for ${each}`,
       problem,
+      isConfirmed: true,
       obstacle: (status) => obstacleTo(status, reportsOf(status, id)),
     });
     if (!isMet(last)) throw usageError(`the change was made, but ${id} is not ${state}, as it is unmanaged`);
     log(`${id} is ${state}`);
   }
   const { problem } = readCondition('idle');
-  await waitForStatus(client, isSettled, { timeoutMs: leftMs(), operation: 'waiting for idle', problem });
+  await waitForStatus(client, isSettled, {
+    timeoutMs: leftMs(),
+    operation: 'waiting for idle',
+    problem,
+    isConfirmed: true,
+  });
 }
 
 /** Waits until deleted primitives have stopped, or the cluster has done what it can. @throws HoldfastError TIMEOUT */
@@ -38,15 +45,14 @@ export async function waitForRemoval(
 ): Promise<void> {
   const listed = (status: StatusReport | undefined) =>
     ids.filter((id) => status && reportsOf(status, id).length > 0);
-  await waitForStatus(client, (status) => listed(status).length === 0 || isSettled(status), {
+  const isOver = (status: StatusReport) =>
+    listed(status).length === 0 || isSettled(status) || unfencedNode(status, () => true) !== undefined;
+  await waitForStatus(client, isOver, {
+    isConfirmed: true,
     timeoutMs,
     operation: 'the stop of the deleted resources',
     problem: (status) => `still active: ${listed(status).join(', ')}`,
   });
-}
-
-function isSettled({ transition }: StatusReport): boolean {
-  return transition?.state !== 'computing' && transition?.state !== 'running';
 }
 
 function isLeftAlone(status: StatusReport, id: string): boolean {

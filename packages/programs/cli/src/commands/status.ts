@@ -74,6 +74,7 @@ export class Status extends HoldfastCommand {
     if (wait === undefined) return client.status();
     const { isMet, problem } = readCondition(wait);
     return waitForStatus(client, isMet, {
+      isConfirmed: true,
       timeoutMs: within,
       operation: `waiting for ${wait}`,
       problem,

@@ -149,7 +149,7 @@ export class ClientCluster implements Cluster {
   async #send(request: CommandRequest): Promise<unknown> {
     switch (request.kind) {
       case 'status':
-        return this.status();
+        return this.#client.status({ leader: request.ofLeader === true });
       case 'preview':
         return request.change === undefined ? this.#leaderState() : this.#client.preview(request.change);
       case 'configuration': {

@@ -12,7 +12,10 @@ const MAX_PARTS = LIMITS.operationsPerChange;
 
 /** The routes that are forwarded directly to the node, each with a parser for its body or query. */
 export const API_REQUESTS: Readonly<Record<string, Reader>> = {
-  [CONTROL_PATHS.status]: () => ({ kind: 'status' }),
+  [CONTROL_PATHS.status]: (fields) => ({
+    kind: 'status',
+    ...(fields.value('leader') === 'true' && { ofLeader: true }),
+  }),
   [CONTROL_PATHS.configuration]: () => ({ kind: 'configuration' }),
   [CONTROL_PATHS.change]: (fields) =>
     fields.value('staged') === undefined

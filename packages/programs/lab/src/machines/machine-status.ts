@@ -1,5 +1,6 @@
 import type { DevRecord } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
+import { isSettled } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import { clientOf } from '../dev-faults.ts';
 import type { DevScenario } from './dev-scenario.ts';
@@ -19,10 +20,10 @@ export async function statusOf({ members }: DevRecord): Promise<StatusReport> {
 }
 
 /** Returns true if all nodes are online, all resources run, and no transition is in progress. */
-export function isSettled({ nodes, resources, transition }: StatusReport, count: number): boolean {
+export function isUp(status: StatusReport, count: number): boolean {
+  const { nodes, resources } = status;
   const online = nodes.filter(({ state, voter }) => state === 'online' && voter).length;
-  const isIdle = !transition || transition.state === 'idle';
-  return online === count && isIdle && resources.every(({ nodes: at }) => at.length > 0);
+  return online === count && isSettled(status) && resources.every(({ nodes: at }) => at.length > 0);
 }
 
 /** Returns the node that runs the client-facing service, or undefined if it is not started. */

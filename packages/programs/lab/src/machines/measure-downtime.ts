@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../wait-until.ts';
 import { AvailabilityProber } from './availability-prober.ts';
 import type { ContainerCluster } from './container-cluster.ts';
-import { activeMachine, canBeLost, isSettled, statusOf } from './machine-status.ts';
+import { activeMachine, canBeLost, isUp, statusOf } from './machine-status.ts';
 import { runArgv } from './run-program.ts';
 import { clientPrefix, containerPrefix, controlContainer } from './start-containers.ts';
 import { type ExampleRunOptions, startExample } from './start-example.ts';
@@ -49,7 +49,7 @@ export async function measureDowntime(
     const check = async (): Promise<string | undefined> => {
       const status = await statusOf(record);
       const machine = activeMachine(status, scenario);
-      const isReady = isSettled(status, record.members.length) && machine !== undefined;
+      const isReady = isUp(status, record.members.length) && machine !== undefined;
       return isReady && canBeLost(status, machine, scenario) ? machine : undefined;
     };
     const operation = 'the return to an idle cluster that is ready for failover';

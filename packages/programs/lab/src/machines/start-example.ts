@@ -9,7 +9,7 @@ import {
   startContainerCluster,
 } from './container-cluster.ts';
 import { type DevScenario, hookCommand } from './dev-scenario.ts';
-import { activeMachine, isSettled, statusOf } from './machine-status.ts';
+import { activeMachine, isUp, statusOf } from './machine-status.ts';
 import { runArgv } from './run-program.ts';
 import { clientPrefix, containerPrefix, requireContainerSupport } from './start-containers.ts';
 
@@ -85,9 +85,7 @@ export async function undeployExample(machines: ContainerCluster, options: LoadO
   await removeConfiguration(client, await renderExample(options, names), design.name);
   await waitUntil({ ...wait, operation: `the removal of ${design.name}` }, async () => {
     const now = await status();
-    return (
-      (isSettled(now, names.length) && now.resources.every(({ id }) => id === FENCE_DEVICE_ID)) || undefined
-    );
+    return (isUp(now, names.length) && now.resources.every(({ id }) => id === FENCE_DEVICE_ID)) || undefined;
   });
 }
 

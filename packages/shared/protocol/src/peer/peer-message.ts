@@ -87,6 +87,8 @@ export interface Barrier {
   readonly kind: 'barrier';
   readonly term: number;
   readonly transition: number;
+  /** A number that the report repeats, to show that the node has carried out the orders before this message. */
+  readonly receipt?: number;
 }
 
 /** Instructs a node to change its local operation history or transient attributes. */
@@ -96,7 +98,7 @@ export interface RecordsOrder {
   /**
    * `cleanup` clears failures, `reprobe` clears all history, `attribute` sets a transient attribute, and `fail` marks a
    * resource as failed, with the requester in `name`. A `cleanup` with the name `retry` comes
-   * from the cluster itself, and continues the streak of failures. Nodes older than 0.13.0 ignore that name.
+   * from the cluster itself, and continues the streak of failures.
    */
   readonly order: 'cleanup' | 'reprobe' | 'attribute' | 'fail';
   readonly resource: string | null;
@@ -143,6 +145,8 @@ export interface MemberReport {
   readonly unsolicited: boolean;
   /** The latest term and transition that the node has accepted. It rejects older commands. */
   readonly obeyed: { readonly term: number; readonly transition: number };
+  /** The `receipt` of the last barrier in this term that had one. */
+  readonly receipt?: number;
   /** The operation histories that have changed. */
   readonly histories: readonly ResourceHistory[];
   /** Resources whose history was deleted. */

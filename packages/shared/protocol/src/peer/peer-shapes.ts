@@ -139,7 +139,7 @@ const VALIDATORS: Validators = {
     isResetting: optional(flag),
   }),
   command: shape({ token, afterIndex: count, action }),
-  barrier: shape({ term: count, transition: count }),
+  barrier: shape({ term: count, transition: count, receipt: optional(count) }),
   records: shape({
     term: count,
     order: oneOf('cleanup', 'reprobe', 'attribute', 'fail'),
@@ -155,6 +155,7 @@ const VALIDATORS: Validators = {
     incarnation: count,
     bootSince: optional(count),
     afterOutage: optional(flag),
+    receipt: optional(count),
     sequence: count,
     full: flag,
     unsolicited: flag,

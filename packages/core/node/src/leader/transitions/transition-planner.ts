@@ -11,7 +11,7 @@ import {
   type PolicyAnswer,
   StartRetries,
 } from '@holdfast/planning';
-import { plannedSteps } from '@holdfast/status';
+import { changedResources, plannedSteps } from '@holdfast/status';
 import { guarded } from '../../error-boundaries.ts';
 import { type NodeContext, readOnly } from '../../node-context.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
@@ -27,6 +27,7 @@ interface Computing {
   readonly input: ClusterInformation;
   readonly reportsVersion: number;
   readonly configIndex: number;
+  readonly appliedIndex: number;
   /** Whether this is a lookahead during running transitions, used only for fencing and independent actions. */
   readonly isLookahead: boolean;
 }
@@ -74,6 +75,8 @@ export class TransitionPlanner implements PlannerView {
   /** Number of deleted resources that the last transition left running. */
   #keptRemoved = 0;
   #wasLocal = false;
+  /** The newest result of the policy engine, and the log index up to which no change has outdated it. */
+  #newest: { readonly graph?: ActionGraph; index: number } = { index: 0 };
 
   constructor(context: NodeContext, parts: PlannerParts) {
     this.#context = context;
@@ -119,6 +122,15 @@ export class TransitionPlanner implements PlannerView {
     return this.#walks.length === 0 && !this.#computing && !this.#parts.schedule.isOutdated;
   }
 
+  coverage(): ReturnType<PlannerView['coverage']> {
+    const { graph, index } = this.#newest;
+    // An aborted transition has dropped actions that the next one may have again.
+    const open = this.#parts.schedule.isOutdated
+      ? [...(graph?.synapses.map(({ action }) => action) ?? []), ...this.#parts.current.inFlight()]
+      : this.#walks.flatMap(({ walker }) => walker.openActions());
+    return { index, resources: changedResources(open, this.#context.replica.facts) };
+  }
+
   /** Whether no transition is being computed, executed or due. A failing one is not due during its backoff. */
   get #isQuiet(): boolean {
     const { schedule } = this.#parts;
@@ -152,6 +164,8 @@ export class TransitionPlanner implements PlannerView {
     this.#proposeStopFencings();
     if (this.isAtRest && this.migrations.hasEnded) schedule.invalidate('a live migration has ended');
     this.#planIfDue();
+    const isCurrent = !schedule.isOutdated || (this.#walks.length > 0 && !schedule.hasPendingChanges);
+    if (isCurrent && !this.#computing) this.#newest.index = this.#context.replica.appliedIndex;
     // A transition goes first, because it may make the retry unnecessary.
     if (!this.#computing) this.#guardedRetries.advance();
   }
@@ -186,6 +200,7 @@ export class TransitionPlanner implements PlannerView {
     if (input) return;
     const { schedule, planned } = this.#parts;
     if (answer.error === undefined) {
+      this.#newest = { graph: answer.graph, index: computing.appliedIndex };
       planned.updateFromResult(answer);
       this.restarts.update(answer);
       this.outdatedProbes.update(answer, computing.configIndex);
@@ -372,6 +387,7 @@ export class TransitionPlanner implements PlannerView {
       input,
       reportsVersion: reports.version,
       configIndex: replica.state.configIndex,
+      appliedIndex: replica.appliedIndex,
       isLookahead,
     };
   }

@@ -1,0 +1,31 @@
+import { type StatusReport, warningsOf } from '@holdfast/protocol';
+import { isUnheard } from './assess.ts';
+
+/** What a wait is about. */
+export interface SettledScope {
+  /** The log index of the change that the cluster must have acted on. @default any that the status has seen */
+  readonly index?: number | undefined;
+  /** The only resource whose actions count. @default all */
+  readonly resource?: string | undefined;
+}
+
+/** Returns whether the cluster has done all that it can do about a change. Every wait uses this definition. */
+export function isSettled(status: StatusReport, scope?: SettledScope): boolean {
+  return whyUnsettled(status, scope) === undefined;
+}
+
+/** Describes what `isSettled` still waits for. */
+export function whyUnsettled(
+  status: StatusReport,
+  { index = 0, resource }: SettledScope = {},
+): string | undefined {
+  const { transition, quorate, appliedIndex } = status;
+  if (!quorate || isUnheard(status) || !transition) return 'no current status is available from a leader';
+  const { state, resources, index: covered = appliedIndex } = transition;
+  if (state === 'computing' || covered < index) return 'the cluster has yet to compute a transition';
+  if (resource !== undefined && resources)
+    return resources.includes(resource) ? `the cluster has yet to act on ${resource}` : undefined;
+  // Any other block is a wait for the next attempt, such as another fencing.
+  const isRefusing = state === 'blocked' && warningsOf(status).some(({ code }) => code === 'START_REFUSED');
+  return state === 'idle' || isRefusing ? undefined : `the cluster is ${state}`;
+}
