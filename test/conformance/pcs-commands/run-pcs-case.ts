@@ -17,7 +17,7 @@ import {
 } from '@holdfast/model';
 import { resolveAgent } from '../../../packages/compat/crmsh-pcs/src/pcs/resolve-agent.ts';
 import { translatePcs } from '../../../packages/compat/crmsh-pcs/src/pcs/translate-pcs.ts';
-import { agentFindings } from '../../../packages/libraries/admin/src/configuration/agent-findings.ts';
+import { agentFindings } from '../../../packages/libraries/admin/src/check/agent-findings.ts';
 import { runById } from '../../../packages/programs/cli/test/run-by-id.ts';
 import { splitWords } from '../typed-words/split-words.ts';
 import { MOCK_AGENTS } from './mock-agents.ts';

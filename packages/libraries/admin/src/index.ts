@@ -1,6 +1,8 @@
 /** @holdfast/admin: see README.md. */
 
-export { type AgentFindings, agentFindings } from './configuration/agent-findings.ts';
+export { type AgentFindings, agentFindings } from './check/agent-findings.ts';
+export { redundancyWarnings } from './check/redundancy-warnings.ts';
+export { describeUnitRisks } from './check/unit-risks.ts';
 export { planBetween, planChange, previewChange } from './configuration/change-preview.ts';
 export { ConfigurationFiles } from './configuration/configuration-files.ts';
 export { expiryOf, LIFETIME_FLAGS } from './configuration/constraint-lifetime.ts';
@@ -32,7 +34,6 @@ export {
   readStandardInput,
   readTextFile,
 } from './configuration/read-input.ts';
-export { redundancyWarnings } from './configuration/redundancy-warnings.ts';
 export { type Destination, refuseImpossibleMove } from './configuration/refuse-impossible-move.ts';
 export { secretParameters } from './configuration/secret-parameters.ts';
 export { selectedIds, showConfiguration, showXml } from './configuration/show-configuration.ts';
@@ -47,7 +48,6 @@ export { statementText } from './configuration/statement-text.ts';
 export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
-export { describeUnitRisks } from './configuration/unit-risks.ts';
 export { acceptance, costsOfPreview, requireConsent } from './database/change-costs.ts';
 export { changeShared, pendingSettings, repairSettings, requireShared } from './database/change-shared.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';

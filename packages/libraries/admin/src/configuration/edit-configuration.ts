@@ -24,19 +24,19 @@ import {
 } from '@holdfast/model';
 import { type CostKind, inspectableDatabases } from '@holdfast/replication';
 import type { TransitionPreview } from '@holdfast/what-if';
+import { agentFindings } from '../check/agent-findings.ts';
+import { redundancyWarnings } from '../check/redundancy-warnings.ts';
+import { restartWarnings } from '../check/restart-warnings.ts';
+import { tiebreakerWarnings } from '../check/tiebreaker-warnings.ts';
+import { unitRiskWarnings } from '../check/unit-risks.ts';
 import { acceptance, costsOfPreview, requireConsent } from '../database/change-costs.ts';
 import type { DisplayReader } from '../reading/display-reader.ts';
-import { agentFindings } from './agent-findings.ts';
 import { planChange, previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
-import { redundancyWarnings } from './redundancy-warnings.ts';
 import { resolveHostNames } from './resolve-host-names.ts';
-import { restartWarnings } from './restart-warnings.ts';
 import { sendChange } from './send-change.ts';
-import { tiebreakerWarnings } from './tiebreaker-warnings.ts';
 import { clusterTimeMs } from './timed-edit.ts';
-import { unitRiskWarnings } from './unit-risks.ts';
 
 /** Reads the configuration of the cluster with its revisions. @throws HoldfastError */
 export async function fetchConfiguration(client: ControlClient): Promise<RevisionedConfiguration> {

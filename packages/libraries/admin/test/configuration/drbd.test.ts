@@ -4,7 +4,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import { statusWarning, warningFields } from '@holdfast/protocol';
 import { drbdStateAttribute } from '@holdfast/replication';
 import { expect, test } from 'vitest';
-import { drbdStandbyRisks } from '../../src/configuration/drbd-standby-risks.ts';
+import { drbdStandbyRisks } from '../../src/check/drbd-standby-risks.ts';
 import { checkExit, oneLineStatus } from '../../src/status/one-line-status.ts';
 import { resource, status } from '../status-fixtures.ts';
 

@@ -1,7 +1,7 @@
 import type { ControlClient } from '@holdfast/client';
 import { parseCib } from '@holdfast/formats';
 import { expect, test, vi } from 'vitest';
-import { redundancyWarnings } from '../../src/configuration/redundancy-warnings.ts';
+import { redundancyWarnings } from '../../src/check/redundancy-warnings.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 

@@ -1,7 +1,7 @@
 import { readConfiguration } from '@holdfast/formats';
 import { EMPTY_CONFIGURATION } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { tiebreakerWarnings } from '../../src/configuration/tiebreaker-warnings.ts';
+import { tiebreakerWarnings } from '../../src/check/tiebreaker-warnings.ts';
 import { status } from '../status-fixtures.ts';
 
 test.each([

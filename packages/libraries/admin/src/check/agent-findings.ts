@@ -1,7 +1,7 @@
 import type { AgentsReport } from '@holdfast/client';
 import { checkAgents, knownAgents, suggestAgent, unreadableAgentWarning } from '@holdfast/formats';
 import { type Configuration, EMPTY_CONFIGURATION, HoldfastError, namedAgents } from '@holdfast/model';
-import type { AgentSource } from './installed-agents.ts';
+import type { AgentSource } from '../configuration/installed-agents.ts';
 
 /** Problems found by checking a configuration against the metadata of its agents. */
 export interface AgentFindings {

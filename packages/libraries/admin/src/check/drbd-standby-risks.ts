@@ -1,8 +1,8 @@
 import type { StatusReport } from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
 import { drbdResources, drbdStateAttribute, drbdStateFromText, drbdSuccessors } from '@holdfast/replication';
+import type { Preview } from '../configuration/change-preview.ts';
 import { canHostResources } from '../database/standby-risks.ts';
-import type { Preview } from './change-preview.ts';
 
 /** Returns a warning for each DRBD resource that a change leaves without a connected, up-to-date secondary. */
 export function drbdStandbyRisks(resources: StatusReport['resources'], { now, after }: Preview): string[] {

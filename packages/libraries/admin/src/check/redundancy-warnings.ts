@@ -1,8 +1,8 @@
 import type { ControlClient } from '@holdfast/client';
 import { degradedInstances, lossOf } from '@holdfast/health';
+import { drbdStandbyRisks } from '../check/drbd-standby-risks.ts';
+import type { Preview } from '../configuration/change-preview.ts';
 import { standbyRisks } from '../database/standby-risks.ts';
-import type { Preview } from './change-preview.ts';
-import { drbdStandbyRisks } from './drbd-standby-risks.ts';
 
 /** Time budget of the check. Nodes left unchecked appear in the cluster's own forecast after the change. */
 const BUDGET_MS = 3000;
