@@ -28,6 +28,11 @@ const PROGRAMS = [
     file: 'packages/daemon/dist/bundle/access-worker.mjs',
     entry: 'packages/programs/daemon/src/access/access-worker.ts',
   },
+  {
+    file: 'packages/daemon/dist/bundle/check-worker.mjs',
+    entry: 'packages/programs/daemon/src/changes/check-worker.ts',
+    cacheFlags: V8_FLAGS,
+  },
   { file: 'packages/daemon/dist/bundle/alert.mjs', entry: 'packages/monitoring/alerts/src/program/main.ts' },
   {
     file: 'packages/daemon/dist/bundle/spawner.mjs',

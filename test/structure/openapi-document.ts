@@ -147,12 +147,12 @@ function componentName(type: string): string {
 function operation(name: string, method: string, { description = '', properties = {} }: Schema): unknown {
   const [summary, ...details] = description.split(/(?<=\.)\s+/);
   if (!summary) throw new Error(`the route ${name} has no comment in ControlApi`);
-  const { request, response, events } = properties;
+  const { query, request, response, events } = properties;
   const isInternal = INTERNAL_ROUTES.some((each) => each === name);
   const input =
     method === 'GET'
       ? { parameters: request && parameters(request) }
-      : { requestBody: { required: true, content: json(request!) } };
+      : { parameters: query && parameters(query), requestBody: { required: true, content: json(request!) } };
   return {
     operationId: name,
     summary,

@@ -98,7 +98,7 @@ export async function applyPcs(line: string, before: Configuration): Promise<Con
   if (error) throw new HoldfastError('CONFIG_INVALID', { problem: error.problem });
   const findings = await agentFindings(MOCK_AGENTS, after, before);
   const [agentError] = words.includes('--force') ? [] : findings.errors;
-  if (agentError) throw new HoldfastError('AGENT_REFUSES', { problem: agentError, count: 1 });
+  if (agentError) throw new HoldfastError('AGENT_REFUSES', { problem: agentError.problem, count: 1 });
   return after;
 }
 

@@ -159,6 +159,11 @@ export class ClusterNode {
     return this.#running?.audits() ?? [];
   }
 
+  /** Returns the JSON of each part of a staged change. @throws HoldfastError STAGED_INCOMPLETE */
+  stagedParts(id: string, parts: number): readonly string[] {
+    return this.#running?.stagedParts(id, parts) ?? [];
+  }
+
   /** Returns the dashboard access tokens, as applied on this node. */
   dashboardTokens(): readonly DashboardToken[] {
     return this.#running?.dashboardTokens() ?? [];

@@ -248,6 +248,10 @@ export class RunningNode {
     return this.#context.replica.state.audits.records;
   }
 
+  stagedParts(id: string, parts: number): readonly string[] {
+    return this.#context.replica.state.staged.partsOf(id, parts);
+  }
+
   dashboardTokens(): readonly DashboardToken[] {
     return this.#context.replica.state.dashboardTokens.list;
   }

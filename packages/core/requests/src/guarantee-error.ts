@@ -3,9 +3,9 @@ import {
   type ChangeOperation,
   ConfigurationFacts,
   findGuaranteeErrors,
-  findingsError,
   GUARANTEE,
   HoldfastError,
+  listFindings,
   mentionsGuarantee,
   roughlyApplied,
   withdrawnAvailability,
@@ -34,7 +34,7 @@ function errorOf(context: NodeContext, operations: readonly ChangeOperation[]): 
   const found = findGuaranteeErrors(proposed);
   const stored = new Set(found.length > 0 ? findGuaranteeErrors(present).map(({ problem }) => problem) : []);
   const errors = found.filter(({ problem }) => !stored.has(problem));
-  if (errors.length > 0) return findingsError(errors);
+  if (errors.length > 0) return listFindings('CONFIG_INVALID', errors);
   const next = new ConfigurationFacts(proposed, facts);
   const absent = absentHosts(context).join(', ');
   if (absent === '') return undefined;

@@ -170,13 +170,7 @@ export class LeaderApi {
       case 'preview':
         afterTicketCheck(leadership, respond, () =>
           respond(
-            orInternalError(() =>
-              previewChange(
-                leadership.view.planner,
-                this.#context.replica.state.configuration,
-                request.change,
-              ),
-            ),
+            orInternalError(() => previewChange(readOnly(this.#context), leadership.view, request.change)),
           ),
         );
         return;

@@ -3,11 +3,11 @@ import {
   DATA_AGENT_TYPES,
   dataDirectoriesOf,
   FILESYSTEM_AGENT_TYPES,
-  findingsError,
   findSharedData,
   findSharedDisks,
   type HoldfastError,
   hasFilesystems,
+  listFindings,
 } from '@holdfast/model';
 import type { NodeContext } from '@holdfast/node';
 import type { ApiRequest, ReadIndexRequest } from '@holdfast/protocol';
@@ -31,5 +31,5 @@ function errorOf({ present, proposed, nodes }: ProposedChange): HoldfastError | 
   const find = (each: Configuration) => [...findSharedData(each, nodes), ...findSharedDisks(each)];
   const stored = new Set(find(present).map(({ problem }) => problem));
   const added = find(proposed).filter(({ level, problem }) => level === 'error' && !stored.has(problem));
-  return added.length > 0 ? findingsError(added) : undefined;
+  return added.length > 0 ? listFindings('CONFIG_INVALID', added) : undefined;
 }

@@ -43,6 +43,7 @@ import { ticketReports, withAwaitedTicket } from './tickets/ticket-reports.ts';
 import { isRelevantHere, ticketWarnings } from './tickets/ticket-warnings.ts';
 import { trackedCheckLosses, trackedCheckWarnings } from './tracked-check-warnings.ts';
 import { undecidedFencing } from './undecided-fencing.ts';
+import { unreportedNodes } from './unreported-nodes.ts';
 import { upgradeWarnings } from './upgrade-warnings.ts';
 import {
   fencingWarnings,
@@ -175,11 +176,14 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   const isUnheard = ({ name, state }: NodeReport) =>
     state === 'unknown' || (state === 'online' && isCutOff(context, name));
   const unreachable = base.nodes.filter(isUnheard).map(({ name }) => name);
-  const pending = base.nodes.filter(({ state }) => state === 'pending').map(({ name }) => name);
+  const pending = leadership ? unreportedNodes(context, leadership.reports) : [];
   const shown = resources.map((each) =>
     withAwaitedTicket(
       withMissingPrimary(
-        withSuspension(unlessUnreachable(each, unreachable, pending), drbd?.warnings ?? []),
+        withSuspension(
+          unlessUnreachable(each, { unreachable, pending }, replica.facts.isExclusive(each.id)),
+          drbd?.warnings ?? [],
+        ),
         databases,
       ),
       tickets,
@@ -246,17 +250,20 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
 
 /**
  * A node's last report proves nothing once the node is unreachable, even if the log cannot record its loss. A pending
- * node has yet to probe what its previous daemon ran.
+ * node has yet to report to this leader, or to probe what its previous daemon ran.
  */
 function unlessUnreachable(
   resource: ResourceReport,
-  unreachable: readonly string[],
-  pending: readonly string[],
+  { unreachable, pending }: { readonly unreachable: readonly string[]; readonly pending: readonly string[] },
+  isExclusive: boolean,
 ): ResourceReport {
   const promoted = resource.copies?.flatMap(({ node, role }) => (role === 'Promoted' ? node : [])) ?? [];
   // A new leader has no report from a silent node at all.
   const isUnreported = resource.nodes.length === 0 || resource.lacksPromoted === true;
-  const needed = promoted.length > 0 ? promoted : isUnreported ? (resource.mayRunOn ?? []) : resource.nodes;
+  // The log records only the owners of exclusive instances and roles.
+  const mayBeAnywhere = !isExclusive && resource.nodes.length === 0 && !resource.disabled;
+  const owners = resource.mayRunOn ?? (mayBeAnywhere ? pending : []);
+  const needed = promoted.length > 0 ? promoted : isUnreported ? owners : resource.nodes;
   const isUnknown = (name: string) =>
     unreachable.includes(name) || (pending.includes(name) && !resource.nodes.includes(name));
   if (needed.length === 0 || !needed.every(isUnknown)) return resource;

@@ -9,6 +9,9 @@ import {
 } from '@holdfast/model';
 import type { PlannerView } from '@holdfast/planning';
 import type { ApiRequest, ApiResponse, PreviewAnswer } from '@holdfast/protocol';
+import type { LeaderView } from './leader-view.ts';
+import type { StatusView } from './status-view.ts';
+import { unreportedNodes } from './unreported-nodes.ts';
 
 /** Handles a dry run: returns the revision that the change would create. */
 export function dryRunChange(present: RevisionedConfiguration, change: unknown): ApiResponse {
@@ -17,13 +20,18 @@ export function dryRunChange(present: RevisionedConfiguration, change: unknown):
 
 /** Returns the current policy engine input and, if a change is given, the input after that change. */
 export function previewChange(
-  planner: PlannerView,
-  present: RevisionedConfiguration,
+  context: StatusView,
+  { planner, reports }: LeaderView,
   change: unknown,
 ): ApiResponse {
   const now = planner.view();
-  if (change === undefined || change === null) return { ok: true, value: previewResponse(now, null) };
-  return withChangeApplied(present, change, (next) => previewResponse(now, planner.view(next)));
+  const unreported = unreportedNodes(context, reports);
+  const answer = (after: ClusterInformation | null): PreviewAnswer => ({
+    ...previewResponse(now, after),
+    ...(unreported.length > 0 && { unreported }),
+  });
+  if (change === undefined || change === null) return { ok: true, value: answer(null) };
+  return withChangeApplied(context.replica.state.configuration, change, (next) => answer(planner.view(next)));
 }
 
 /** Applies a change without committing it, and responds with the result or the validation error. */

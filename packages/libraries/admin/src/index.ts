@@ -1,9 +1,17 @@
 /** @holdfast/admin: see README.md. */
 
 export { type AgentFindings, agentFindings } from './check/agent-findings.ts';
+export { type CheckOptions, type CheckSource, checkChange } from './check/check-change.ts';
+export { checkCosts } from './check/check-costs.ts';
 export { redundancyWarnings } from './check/redundancy-warnings.ts';
 export { describeUnitRisks } from './check/unit-risks.ts';
-export { planBetween, planChange, previewChange } from './configuration/change-preview.ts';
+export {
+  awaitReports,
+  planBetween,
+  planChange,
+  previewChange,
+  readState,
+} from './configuration/change-preview.ts';
 export { ConfigurationFiles } from './configuration/configuration-files.ts';
 export { expiryOf, LIFETIME_FLAGS } from './configuration/constraint-lifetime.ts';
 export {
@@ -48,7 +56,7 @@ export { statementText } from './configuration/statement-text.ts';
 export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
-export { acceptance, costsOfPreview, requireConsent } from './database/change-costs.ts';
+export { acceptance } from './database/change-costs.ts';
 export { changeShared, pendingSettings, repairSettings, requireShared } from './database/change-shared.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';
 export { createDatabase } from './database/create-database.ts';

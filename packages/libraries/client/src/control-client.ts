@@ -6,6 +6,7 @@ import {
   type ApiRequest,
   type AuditRecord,
   type ChangeOptions,
+  type CheckLevel,
   type ClaimReport,
   CONTROL_PATHS,
   type ControlApi,
@@ -64,6 +65,8 @@ export const DEFAULT_TIMEOUT_MS = 10_000;
 const TIMING_TIMEOUT_MS = 1000;
 /** Longer than the daemon tries to contact the cluster with any timing. */
 const JOIN_TIMEOUT_MS = 125_000;
+/** The check of a change waits for agents and other nodes, and simulates transitions. */
+const CHECK_TIMEOUT_MS = 50_000;
 const RECOVER_TIMEOUT_MS = 30_000;
 /** Longer than the daemon's timeout for an unresponsive alert agent. */
 const ALERT_TEST_TIMEOUT_MS = 70_000;
@@ -149,31 +152,27 @@ export class ControlClient {
   }
 
   /**
-   * Applies one transaction of puts and deletes (ConfigurationChange), and resolves when a majority has it on disk. A
-   * large change is sent in parts, and the timeout applies to each part.
+   * Checks and applies one transaction of puts and deletes (ConfigurationChange), and resolves when a majority has it
+   * on disk. A large change is sent in parts, and the timeout applies to each part.
    */
-  async change(body: Body<'change'> & ChangeOptions, options?: CallOptions): Promise<ResponseOf<'change'>> {
-    const { dryRun = false, allowDeletion } = body;
+  async change(
+    { check, ...body }: Body<'change'> & ChangeOptions & { readonly check?: CheckLevel },
+    options?: CallOptions,
+  ): Promise<ResponseOf<'change'>> {
     // Callers pass the change as JSON, which the daemon validates.
-    const change = body.change as ConfigurationChange;
+    const { change, ...rest } = body as ChangeOptions & { readonly change: ConfigurationChange };
     const origin = this.#origin;
+    const query = { check };
     // An in-process handler has no message size limit, so the change is not split.
     const parts = this.#localHandler ? undefined : partsOf(change);
-    if (!parts) return this.#call('change', { ...body, change, origin }, options);
+    if (!parts) return this.#call('change', { ...rest, change, origin }, options, query);
     const staged = crypto.randomUUID();
     for (const [part, operations] of parts.entries())
       await this.#stage(
         { staged, part, operations: operations as ConfigurationChange['operations'] },
         options,
       );
-    const whole = {
-      staged,
-      parts: parts.length,
-      dryRun,
-      origin,
-      ...(allowDeletion ? { allowDeletion } : {}),
-    };
-    return this.#call('change', whole, options);
+    return this.#call('change', { ...rest, staged, parts: parts.length, origin }, options, query);
   }
 
   /** Clears failures and probes again; without arguments, for all resources and nodes. */
@@ -475,21 +474,23 @@ export class ControlClient {
   }
 
   /** Returns the default timeout for the timing of the daemon. Only a request that is overdue pays for the query. */
-  async #extendedTimeoutMs(): Promise<number> {
+  async #extendedTimeoutMs(route: string): Promise<number> {
     const report = await this.daemon({ timeoutMs: TIMING_TIMEOUT_MS }).catch(() => undefined);
-    return outlastElection(this.#timeoutMs, report?.timing);
+    const isChange = route.split('?')[0] === CONTROL_PATHS.change;
+    return outlastElection(this.#timeoutMs, report?.timing) + (report && isChange ? CHECK_TIMEOUT_MS : 0);
   }
 
   #call<K extends keyof ControlApi>(
     name: K,
     request: RequestOf<K>,
     options?: CallOptions,
+    query: object = {},
   ): Promise<ResponseOf<K>> {
     const route = CONTROL_PATHS[name];
     const send = () =>
       route.startsWith('GET ')
         ? this.#send(withQuery(route, request ?? {}), undefined, options)
-        : this.#send(route, request, options);
+        : this.#send(withQuery(route, query), request, options);
     const wait = options?.timeoutMs === undefined ? this.#awaitElection : undefined;
     return (wait ? awaitElection(send, wait) : send()) as Promise<ResponseOf<K>>;
   }
@@ -505,7 +506,7 @@ export class ControlClient {
       body,
       token: this.#token,
       timeoutMs,
-      extendTimeout: isDefault ? () => this.#extendedTimeoutMs() : undefined,
+      extendTimeout: isDefault ? () => this.#extendedTimeoutMs(route) : undefined,
       signal,
     });
     return unwrap(await readBody(incoming, MAX_RESPONSE_BYTES, { timeoutMs, signal }));

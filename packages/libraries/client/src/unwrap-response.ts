@@ -15,6 +15,7 @@ export function unwrap(text: string): unknown {
 
 /** Converts an API error. An unknown code from a newer daemon is wrapped so that its message is kept. */
 function toHoldfastError(error: ApiError): HoldfastError {
-  if (Object.hasOwn(CATALOGUE, error.code)) return new HoldfastError(error.code as ErrorCode, error.details);
+  if (Object.hasOwn(CATALOGUE, error.code))
+    return new HoldfastError(error.code as ErrorCode, error.details, undefined, error.findings);
   return new HoldfastError('REQUEST_INVALID', { problem: `${error.code}: ${error.message}` });
 }

@@ -1,10 +1,9 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { ClusterInformation } from '@holdfast/model';
-import type { PlannedChange } from '@holdfast/replication';
 import type { InjectedEvents, TransitionPreview } from '@holdfast/what-if';
 
-/** A request to a worker thread to simulate the transition that a drill or a change would cause. */
+/** A request to a worker thread to simulate the transition that a drill would cause. */
 export interface SimulationJob {
   readonly kind: 'plan';
   readonly token: number;
@@ -20,8 +19,6 @@ export interface SimulationResult {
   readonly plan: TransitionPreview;
   /** The steps of the transition, one line each. */
   readonly lines: readonly string[];
-  /** The databases that lose an instance or their primary. */
-  readonly databases: ReadonlyMap<string, PlannedChange>;
 }
 
 const TIMEOUT_MS = 60_000;

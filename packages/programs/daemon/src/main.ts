@@ -29,11 +29,13 @@ function programFiles(): ProgramFiles {
     return {
       policyWorker: new URL('./policy/policy-worker.ts', import.meta.url),
       accessWorker: new URL('./access/access-worker.ts', import.meta.url),
+      checkWorker: new URL('./changes/check-worker.ts', import.meta.url),
     };
   }
   return {
     policyWorker: new URL('./policy-worker.mjs', import.meta.url),
     accessWorker: new URL('./access-worker.mjs', import.meta.url),
+    checkWorker: new URL('./check-worker.mjs', import.meta.url),
     spawner: fileURLToPath(new URL('./spawner.mjs', import.meta.url)),
     alertProgram: fileURLToPath(new URL('./alert.mjs', import.meta.url)),
     root: fileURLToPath(new URL('../../../..', import.meta.url)),

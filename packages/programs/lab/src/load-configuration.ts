@@ -28,5 +28,5 @@ function configurationOf(text: string, source: string): Configuration {
 
 async function change(client: ControlClient, before: Configuration, after: Configuration): Promise<void> {
   const body = { change: changeToJson(diffConfigurations(before, after)), allowDeletion: true };
-  await client.change(body, { timeoutMs: 30_000 });
+  await client.change({ ...body, check: 'none' }, { timeoutMs: 30_000 });
 }

@@ -67,4 +67,5 @@ export { clearTimedStop, stopUntil } from './edit/timed-stop.ts';
 export * from './edit/trace-operations.ts';
 export { formatActionGraph } from './graph/format-action-graph.ts';
 export { decodeText } from './text/decode-text.ts';
+export { locateError, type SourceText, withLines } from './text/locate-errors.ts';
 export { isXml, readConfiguration, readStatements } from './text/read-text.ts';

@@ -140,6 +140,7 @@ export {
   mentionsGuarantee,
 } from './validate/find-guarantee-errors.ts';
 export { findIneffectiveSettings, ignoredRuleWarning } from './validate/find-ineffective-settings.ts';
+export { findLongValues } from './validate/find-long-values.ts';
 export { findProposalErrors } from './validate/find-proposal-errors.ts';
 export { replicatedRedisIds } from './validate/find-redis-risks.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';

@@ -3,8 +3,15 @@ import type { ApiResponse } from './control.ts';
 
 /** Converts a catalogue error to an API response. */
 export function errorResponse(error: HoldfastError): ApiResponse {
-  const { code, message, why, action, details } = error.toJSON();
-  return { ok: false, error: { code, message, why, action, details } };
+  const { code, message, why, action, details, findings } = error.toJSON();
+  return { ok: false, error: { code, message, why, action, details, ...(findings && { findings }) } };
+}
+
+/** Returns the value of a response from this version. @throws HoldfastError its error */
+export function responseValue(response: ApiResponse): unknown {
+  if (response.ok) return response.value;
+  const { code, details, findings } = response.error;
+  throw new HoldfastError(code, details, undefined, findings);
 }
 
 /** Returns the HTTP status of a catalogue error, for proxies and humans. Clients use the code in the body. */
@@ -27,6 +34,7 @@ export function httpStatus(code: ErrorCode): number {
     case 'NO_LEADER':
     case 'NOT_A_MEMBER':
     case 'MEMBER_STARTING':
+    case 'STATE_INCOMPLETE':
       return 503;
     case 'TIMEOUT':
       return 504;

@@ -5,6 +5,7 @@ import type { ImageReport, ImageRequest } from './container-image.ts';
 import type {
   ApiRequest,
   AuditRecord,
+  CheckLevel,
   Consent,
   MemberVoteAnswer,
   PreviewAnswer,
@@ -74,8 +75,8 @@ interface Origin {
 }
 
 /**
- * The types of each route in CONTROL_PATHS. `request` is the body of a POST or the query of a GET, `response` is the
- * `value` of a successful response, and `events` maps the names of server-sent events to their data.
+ * The types of each route in CONTROL_PATHS. `request` is the body of a POST or the query of a GET, `query` is the
+ * query of a POST, `response` is the `value` of a successful response, and `events` maps the names of server-sent events to their data.
  *
  * docs/openapi.json is generated from this interface. The first sentence of each comment is the route's summary.
  */
@@ -101,8 +102,15 @@ export interface ControlApi {
     };
     response: ConfigurationAnswer;
   };
-  /** Changes the configuration in one transaction. The response is sent when a majority has the change on disk. */
-  change: { request: ChangeRequest | StagedChangeRequest; response: ChangeAnswer };
+  /**
+   * Checks a change of the configuration, and applies it in one transaction. The response is sent when a majority has
+   * the change on disk.
+   */
+  change: {
+    query: { readonly check?: CheckLevel };
+    request: ChangeRequest | StagedChangeRequest;
+    response: ChangeAnswer;
+  };
   /** Uploads one part of a change that is too large for one request. POST /v1/configuration applies the parts. */
   stage: { request: StageRequest; response: { readonly parts: number } };
   /** Clears failures and probes again. Without `resource` and `node`, it applies to all of them. */

@@ -4,6 +4,7 @@ import type {
   Configuration,
   ConfigurationChange,
 } from '@holdfast/model';
+import type { ChangeVerdict } from './change-verdict.ts';
 import type { ChangeOptions } from './control.ts';
 
 /** Response of GET /v1/configuration. */
@@ -32,28 +33,22 @@ export interface StageRequest {
 }
 
 /** Body of POST /v1/configuration that applies the uploaded parts of a change. */
-export interface StagedChangeRequest {
+export interface StagedChangeRequest extends ChangeOptions {
   /** The id under which the parts were uploaded. */
   readonly staged: string;
   /** The number of parts. */
   readonly parts: number;
-  /** Whether to validate the change without applying it. @default false */
-  readonly dryRun?: boolean;
-  /** The consent that `deletion-protection` requires. @default false */
-  readonly allowDeletion?: boolean;
   /** A description of the request, for the audit record. */
   readonly origin: string;
 }
 
 /** Response of POST /v1/configuration. */
-export interface ChangeAnswer {
+export interface ChangeAnswer extends ChangeVerdict {
   /** The configuration's `counter` after the change. */
   readonly revision: number;
   /** The index of the change in the replicated log; absent after a dry run. */
   readonly index?: number;
   readonly dryRun?: true;
-  /** After a dry run: the warnings from the validation against the agents' metadata. */
-  readonly warnings?: readonly string[];
 }
 
 /** Body of POST /v1/preview. */

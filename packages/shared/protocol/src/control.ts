@@ -1,4 +1,4 @@
-import type { ClusterInformation, ErrorCode } from '@holdfast/model';
+import type { ClusterInformation, ErrorCode, ErrorFinding } from '@holdfast/model';
 import type { CostKind } from '@holdfast/replication';
 import type { Author } from './author.ts';
 import type { ClaimRequest } from './claim.ts';
@@ -14,13 +14,18 @@ export interface Consent {
 }
 
 /**
- * Options in the body of POST /v1/configuration. A dry run fails with AGENT_REFUSES if the agents reject the change;
- * otherwise the response contains their `warnings`.
+ * The values of `check` in the query of POST /v1/configuration. `all` is the default. With `warn`, the errors from the
+ * agents' metadata become warnings. `none` is for a change that a dry run has checked: the response has no verdict, but
+ * costs still need consent, and the leader still refuses an invalid or unsafe configuration.
  */
+export const CHECK_LEVELS = ['all', 'warn', 'none'] as const;
+export type CheckLevel = (typeof CHECK_LEVELS)[number];
+
+/** Options in the body of POST /v1/configuration. */
 export interface ChangeOptions extends Consent {
   /** Whether to validate the change without applying it. @default false */
   readonly dryRun?: boolean;
-  /** Whether to accept all costs, and to skip the validation of a dry run by the agents. @default false */
+  /** Whether to accept all costs, and to report the errors from the agents' metadata as warnings. @default false */
   readonly force?: boolean;
   /** The consent that `deletion-protection` requires. @default false */
   readonly allowDeletion?: boolean;
@@ -214,7 +219,7 @@ export interface ReadIndexAnswer {
   readonly index: number;
 }
 
-/** Response of POST /v1/preview: the policy engine inputs for `planOf` in @holdfast/what-if. */
+/** Response of POST /v1/preview: the inputs of the policy engine. */
 export interface PreviewAnswer {
   readonly now: ClusterInformation;
   /** The parts of the input that the change alters; null if no change was given. */
@@ -222,6 +227,8 @@ export interface PreviewAnswer {
     readonly configuration: Partial<ClusterInformation['configuration']>;
     readonly status?: ClusterInformation['status'];
   } | null;
+  /** The nodes whose resources are missing from the input, because they have yet to report or probe them. */
+  readonly unreported?: readonly string[];
 }
 
 /** Response of GET /v1/state. It may be incomplete or outdated, so it is no basis for predicting a transition. */
@@ -269,6 +276,8 @@ export interface ApiError {
   readonly why: string;
   readonly action: string;
   readonly details: Readonly<Record<string, string | number>>;
+  /** The first ten faults, if the check of a change has refused it. */
+  readonly findings?: readonly ErrorFinding[];
 }
 
 /** The response to a change of the timing, which has been committed. */

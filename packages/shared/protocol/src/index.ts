@@ -1,15 +1,16 @@
 /** @holdfast/protocol: peer messages, control API types and their encodings. See README.md. */
 
-export { errorResponse, httpStatus } from './api-error.ts';
+export { errorResponse, httpStatus, responseValue } from './api-error.ts';
 export * from './audit-action.ts';
 export type * from './author.ts';
 export * from './bundle-reports.ts';
+export type * from './change-verdict.ts';
 export type * from './claim.ts';
 export * from './clock-skew.ts';
 export * from './cluster-event.ts';
 export * from './cluster-identity.ts';
 export * from './container-image.ts';
-export type * from './control.ts';
+export * from './control.ts';
 export type * from './control-api.ts';
 export type * from './control-bodies.ts';
 export * from './control-paths.ts';

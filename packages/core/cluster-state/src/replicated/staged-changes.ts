@@ -62,12 +62,17 @@ export class StagedChanges {
     return change.parts.length;
   }
 
-  /** Parses a change, one part per slice. @throws HoldfastError STAGED_INCOMPLETE unless it has `parts` parts */
-  *read(id: string, parts: number): Generator<void, { readonly operations: readonly unknown[] }> {
+  /** Returns the JSON of each part of a change. @throws HoldfastError STAGED_INCOMPLETE unless it has `parts` parts */
+  partsOf(id: string, parts: number): readonly string[] {
     const known = this.#changes.get(id);
     if (known?.parts.length !== parts) throw incomplete(id, this.count(id), parts);
+    return known.parts;
+  }
+
+  /** Parses a change, one part per slice. @throws HoldfastError STAGED_INCOMPLETE unless it has `parts` parts */
+  *read(id: string, parts: number): Generator<void, { readonly operations: readonly unknown[] }> {
     const operations: unknown[] = [];
-    for (const text of known.parts) {
+    for (const text of this.partsOf(id, parts)) {
       for (const operation of JSON.parse(text) as readonly unknown[]) operations.push(operation);
       yield;
     }

@@ -1,30 +1,6 @@
-/** One consequence of a change. */
-export interface PreviewStep {
-  readonly kind:
-    | 'fence'
-    | 'stop'
-    | 'demote'
-    | 'move'
-    | 'migrate'
-    | 'restart'
-    | 'reload'
-    | 'promote'
-    | 'start'
-    | 'no-place';
-  /** The resource, or the node for `fence`. */
-  readonly subject: string;
-  readonly from?: string;
-  readonly to?: string;
-  /** Why the step happens, or why the resource cannot run anywhere. */
-  readonly reason?: string;
-  /** Whether the step is disruptive: a resource is down for longer than a restart, or a node is fenced. */
-  readonly hurts: boolean;
-}
+import type { PreviewStep, TransitionPreview } from '@holdfast/protocol';
 
-/** All consequences of a change, with the disruptive ones first. */
-export interface TransitionPreview {
-  readonly steps: readonly PreviewStep[];
-}
+export type { PreviewStep, TransitionPreview };
 
 /** Formats a preview as one sentence per step. */
 export function previewLines({ steps }: TransitionPreview): string[] {

@@ -1,12 +1,19 @@
 import type { AgentsReport } from '@holdfast/client';
 import { checkAgents, knownAgents, suggestAgent, unreadableAgentWarning } from '@holdfast/formats';
-import { type Configuration, EMPTY_CONFIGURATION, HoldfastError, namedAgents } from '@holdfast/model';
+import {
+  type Configuration,
+  EMPTY_CONFIGURATION,
+  type ErrorFinding,
+  type Finding,
+  HoldfastError,
+  namedAgents,
+} from '@holdfast/model';
 import type { AgentSource } from '../configuration/installed-agents.ts';
 
 /** Problems found by checking a configuration against the metadata of its agents. */
 export interface AgentFindings {
   /** Problems that block a change unless it is forced. */
-  readonly errors: readonly string[];
+  readonly errors: readonly ErrorFinding[];
   readonly warnings: readonly string[];
 }
 
@@ -30,15 +37,16 @@ export async function agentFindings(
   const old = new Set(checkAgents(before, known).map(({ problem }) => problem));
   const found = checkAgents(configuration, known).filter(({ problem }) => !old.has(problem));
   const missing = missingAgents(report, configuration, before);
-  const problems = (level: 'error' | 'warning'): string[] =>
-    [...missing, ...found].filter((each) => each.level === level).map(({ problem }) => problem);
-  const errors = problems('error');
+  const { error: errors = [], warning: warnings = [] } = Object.groupBy(
+    [...missing, ...found],
+    ({ level }) => level,
+  );
   // The refusal of an agent that no node can execute already gives the cause.
   const refused = missing.flatMap(({ level, agent }) => (level === 'error' ? agent : []));
   const unchecked = (report.unreadable ?? [])
     .filter(({ agent }) => !refused.includes(agent))
     .map((each) => unreadableAgentWarning(`${users.get(each.agent)}`, each));
-  return { errors, warnings: [...unchecked, ...problems('warning')] };
+  return { errors, warnings: [...unchecked, ...warnings.map(({ problem }) => problem)] };
 }
 
 const NOT_CHECKED = 'timed out reading agent metadata; parameters were not validated';
@@ -70,10 +78,8 @@ function changedPart(configuration: Configuration, before: Configuration): Confi
   };
 }
 
-interface Missing {
+interface Missing extends Finding {
   readonly agent: string;
-  readonly level: 'error' | 'warning';
-  readonly problem: string;
 }
 
 /** Reports missing agents. A missing unit or init script is only a warning: it may be installed later. */
@@ -85,16 +91,16 @@ function missingAgents(report: AgentsReport, configuration: Configuration, befor
   return report.missing
     .filter((name) => !old.has(name) && !described.has(name))
     .map((name): Missing => {
-      const about = `${users.get(name)}: agent ${name} is not installed`;
-      if (!/^(ocf|stonith):/.test(name))
-        return { agent: name, level: 'warning', problem: `${about} on ${node}` };
+      const id = `${users.get(name)}`;
+      const user = { agent: name, id, entity: `resource/${id}` } as const;
+      const about = `${id}: agent ${name} is not installed`;
+      if (!/^(ocf|stonith):/.test(name)) return { ...user, level: 'warning', problem: `${about} on ${node}` };
       const cause = unreadable.find(({ agent }) => agent === name)?.problem;
       const suggestion = suggestAgent(name, installed);
       const hint = cause ? `: ${cause}` : suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
-      if (unheard.length === 0)
-        return { agent: name, level: 'error', problem: `${about} on any node${hint}` };
+      if (unheard.length === 0) return { ...user, level: 'error', problem: `${about} on any node${hint}` };
       return {
-        agent: name,
+        ...user,
         level: 'warning',
         problem: `${about} on ${node}, and ${unheard.join(', ')} did not respond${hint}`,
       };

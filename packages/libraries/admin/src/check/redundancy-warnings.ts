@@ -13,7 +13,7 @@ const REPLICATING_AGENTS = /^ocf:(holdfast:(postgres|mariadb|mysql|mongodb)|linb
  * node loss if the cluster has no forecast or cannot survive the loss of any node anyway.
  */
 export async function redundancyWarnings(
-  client: ControlClient,
+  client: Pick<ControlClient, 'status'>,
   preview: () => Promise<Preview | undefined>,
 ): Promise<string[]> {
   const startMs = performance.now();

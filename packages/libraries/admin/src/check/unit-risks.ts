@@ -20,7 +20,7 @@ export function describeUnitRisks({
 
 /** Returns warnings about the units that a change adds. */
 export async function unitRiskWarnings(
-  client: ControlClient,
+  client: Pick<ControlClient, 'machines'>,
   before: Configuration,
   after: Configuration,
 ): Promise<string[]> {

@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ControlClient } from '@holdfast/client';
-import { declaredConfiguration, type ParsedStatement, readStatements, statementId } from '@holdfast/formats';
+import { declaredConfiguration, locateError, type ParsedStatement, readStatements } from '@holdfast/formats';
 import {
   type Configuration,
   diffConfigurations,
@@ -60,12 +60,11 @@ export class ConfigurationFiles {
 
   /** Adds to an error about an object the position of its statement. Also returns the text of that file. */
   locate(error: HoldfastError): { readonly error: HoldfastError; readonly text: string | undefined } {
-    const { id } = error.details;
-    const isAboutFiles = id !== undefined && error.code !== 'CONFIG_CONFLICT';
-    const defining = this.#statements.find(({ statement }) => isAboutFiles && statementId(statement) === id);
     // The line of a valid statement is not quoted, because it may contain a password.
-    if (defining && !error.position)
-      return { error: new HoldfastError(error.code, error.details, defining.position), text: undefined };
+    if (!error.position && this.#statements.length > 0) {
+      const sources = [...this.#texts].map(([name, text]) => ({ name, text }));
+      return { error: locateError(error, sources), text: undefined };
+    }
     return { error, text: this.#texts.get(error.position?.source ?? '') };
   }
 

@@ -1,37 +1,28 @@
 import type { ControlClient } from '@holdfast/client';
 import { ConfigurationDraft, commitEdit, containsChange, withProtectionOf } from '@holdfast/formats';
 import {
-  affectsPlacement,
   type Configuration,
   type ConfigurationChange,
   changeToJson,
   DELETION_PROTECTION,
-  deletionsBy,
-  describeHarm,
   diffConfigurations,
   entityId,
-  type Finding,
-  findingsError,
   HoldfastError,
   isDeletionProtected,
+  listFindings,
   MAINTENANCE_UNTIL,
   maintenanceTimers,
   type RevisionedConfiguration,
   revisionedConfigurationFromJson,
-  validateConfiguration,
   withoutTimers,
   withRecordsRenamed,
 } from '@holdfast/model';
-import { type CostKind, inspectableDatabases } from '@holdfast/replication';
-import type { TransitionPreview } from '@holdfast/what-if';
-import { agentFindings } from '../check/agent-findings.ts';
-import { redundancyWarnings } from '../check/redundancy-warnings.ts';
-import { restartWarnings } from '../check/restart-warnings.ts';
-import { tiebreakerWarnings } from '../check/tiebreaker-warnings.ts';
-import { unitRiskWarnings } from '../check/unit-risks.ts';
-import { acceptance, costsOfPreview, requireConsent } from '../database/change-costs.ts';
+import type { ChangeOptions, CheckLevel, TransitionPreview } from '@holdfast/protocol';
+import { COST_KINDS, type CostKind } from '@holdfast/replication';
+import { checkChange } from '../check/check-change.ts';
+import { acceptance } from '../database/change-costs.ts';
 import type { DisplayReader } from '../reading/display-reader.ts';
-import { planChange, previewChange } from './change-preview.ts';
+import { previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
 import { resolveHostNames } from './resolve-host-names.ts';
@@ -65,7 +56,9 @@ export interface CommitOptions {
    * @default the costs are not checked, as for a step of a command that has already done so
    */
   readonly accept?: readonly CostKind[];
-  /** Callback for warnings about lost redundancy and restarted databases, called before the commit. */
+  /** Whether the daemon checks the change. False for a step of a procedure that has checked it. @default true */
+  readonly isChecked?: boolean;
+  /** Callback for each warning, as soon as it is known and before any question. */
   readonly warn?: (sentence: string) => void;
   /** Callback that sees a valid change before it is applied, also in a dry run, and throws to cancel it. */
   readonly review?: (before: Configuration, after: Configuration) => Promise<void>;
@@ -98,13 +91,17 @@ export interface EditResult {
   readonly warnings: readonly string[];
   /** The actions predicted by a dry run; absent if the cluster cannot predict them. */
   readonly plan?: TransitionPreview;
+  /** The nodes whose missing reports have prevented that prediction. */
+  readonly unreported?: readonly string[];
   /** The log index of the applied change. */
   readonly index?: number;
 }
 
+type Findings = Pick<EditResult, 'warnings' | 'plan' | 'unreported' | 'index'>;
+
 /**
- * Changes the configuration in one transaction: reads it, edits a draft, validates the result, and commits with the
- * revisions it read, so that no concurrent change is overwritten.
+ * Changes the configuration in one transaction: reads it, edits a draft, and commits with the revisions it read, so
+ * that no concurrent change is overwritten. The daemon checks the change.
  * @throws HoldfastError from the edit, CONFIG_INVALID, CONFIG_CONFLICT, or any error from the cluster
  */
 export function editConfiguration(
@@ -140,7 +137,7 @@ async function commitChecked(
   const nowMs = await clusterTimeMs(client);
   const reader = options.dryRun ? options.reader : undefined;
   let notes: readonly string[] = [];
-  let findings: Pick<EditResult, 'warnings' | 'plan' | 'index'> = { warnings: [] };
+  let findings: Findings = { warnings: [] };
   const change = await commitEdit(
     {
       read: async () => {
@@ -197,78 +194,76 @@ async function checkAndSend(
   change: ConfigurationChange,
   { before, after }: { readonly before: Configuration; readonly after: Configuration },
   options: CommitOptions,
-): Promise<Pick<EditResult, 'warnings' | 'plan' | 'index'>> {
-  const { dryRun = false, force = false, consent, confirmDeletion, warn, progress } = options;
-  const warnings = await checkResult(client, before, after);
-  const agents = await agentFindings(client, after, before);
-  if (agents.errors.length > 0 && !force) throw agentError(agents.errors);
-  warnings.push(...agents.errors.map((each) => `forced: ${each}`), ...agents.warnings);
-  warnings.push(...(await unitRiskWarnings(client, before, after)));
-  await options.review?.(before, after);
+): Promise<Findings> {
+  const {
+    dryRun = false,
+    force = false,
+    isChecked = true,
+    accept,
+    consent,
+    confirmDeletion,
+    review,
+  } = options;
   const json = changeToJson(change);
+  const level = isChecked ? (force ? 'warn' : 'all') : 'none';
+  const send = (body: Pick<ChangeOptions, 'dryRun' | 'allowDeletion'> & { readonly check: CheckLevel }) =>
+    sendChange(
+      client,
+      { change: json, ...(accept ? acceptance(accept) : { force: true }), ...body },
+      (present) => containsChange(present, change, after),
+    );
+  const warnings: string[] = [];
+  const warn = (sentences: readonly string[] = []) => {
+    warnings.push(...sentences);
+    for (const each of sentences) options.warn?.(each);
+  };
+  const hasImages = configuredImages(after).size > 0;
+  const needsVerdict = dryRun || hasImages || [consent, confirmDeletion, review].some(Boolean);
+  // Without a leader, the daemon takes no dry run.
   const isLocal = dryRun && options.reader?.staleness !== undefined;
-  if (!isLocal && affectsPlacement(change, before)) await checkPlacement(client, json, before, options);
-  if (warn && !dryRun)
-    for (const sentence of await restartWarnings(before, after, () => planChange(client, json)))
-      warn(sentence);
-  const harm = options.allowDeletion ? undefined : await harmOf(client, before, change);
+  const verdict = isLocal
+    ? await checkChange(client, before, json, {
+        level,
+        accept: COST_KINDS,
+        wantsPlan: false,
+        showsEffects: false,
+      })
+    : needsVerdict && (await send({ check: level, dryRun: true, allowDeletion: true }));
+  const { plan, unreported, deletes } = verdict || {};
+  const harm = options.allowDeletion ? undefined : deletes;
   const isAsked = harm !== undefined && confirmDeletion !== undefined && !dryRun;
-  if (harm !== undefined && !isAsked) {
-    // A leader refuses such a change too, but only after the questions and image pulls. A CIB file has no leader.
-    if (!dryRun && isDeletionProtected(before))
+  if (verdict) {
+    warn(verdict.warnings);
+    await review?.(before, after);
+    // The leader refuses such a change too, but only after the questions and image pulls.
+    if (harm !== undefined && !isAsked && !dryRun && isDeletionProtected(before))
       throw new HoldfastError('CONFIG_PROTECTED', { problem: harm });
-    warnings.push(`the change deletes ${harm}`);
+    if (harm !== undefined && !isAsked) warn([`the change deletes ${harm}`]);
   }
-  // The effects depend on what runs on the other nodes, which only a leader knows.
-  if (isLocal) return { warnings };
-  const plan = dryRun || consent ? await planChange(client, json) : undefined;
-  if (isAsked) await confirmDeletion(harm, plan);
-  else if (!dryRun) await consent?.(plan);
-  if (!dryRun && configuredImages(after).size > 0) {
-    const preview = await previewChange(client, json);
-    const images = await pullImages(client, preview ? await neededImages(preview) : [], progress);
-    if (images.errors.length > 0 && !force) throw agentError(images.errors);
-    warnings.push(...images.errors.map((each) => `forced: ${each}`), ...images.warnings);
-    const known = configuredImages(before);
-    if (!preview && [...configuredImages(after)].some((each) => !known.has(each))) warnings.push(NOT_PULLED);
-  }
-  const body = {
-    change: json,
-    ...(dryRun ? { dryRun } : {}),
-    // A dry run has been checked above, and a step of a procedure by its command.
-    ...(dryRun || !options.accept ? { force: true } : acceptance(options.accept)),
-    ...(dryRun || isAsked || options.allowDeletion ? { allowDeletion: true } : {}),
-  };
-  const answer = await sendChange(client, body, (present) => containsChange(present, change, after));
-  return {
-    warnings,
-    ...(dryRun && plan ? { plan } : {}),
-    ...(answer && 'index' in answer ? { index: answer.index } : {}),
-  };
+  if (dryRun) return { warnings, ...(plan && { plan }), ...(unreported && { unreported }) };
+  await (isAsked ? confirmDeletion(harm, plan) : consent?.(plan));
+  if (hasImages) warn(await pullNewImages(client, json, { before, after }, options));
+  const answer = await send({
+    check: verdict ? 'none' : level,
+    ...((isAsked || options.allowDeletion) && { allowDeletion: true }),
+  });
+  warn(answer?.warnings);
+  if (answer?.deletes !== undefined && !options.allowDeletion) warn([`the change deletes ${answer.deletes}`]);
+  return { warnings, ...(answer?.index !== undefined && { index: answer.index }) };
 }
 
-/** Warns of lost redundancy and of accepted costs. @throws HoldfastError CONSENT_REQUIRED */
-async function checkPlacement(
+/** Pulls the images that a change needs, and returns warnings. @throws HoldfastError AGENT_REFUSES */
+async function pullNewImages(
   client: ControlClient,
   change: unknown,
-  before: Configuration,
-  { accept, warn }: CommitOptions,
-): Promise<void> {
-  const isChecked = accept !== undefined && inspectableDatabases(before).length > 0;
-  const preview = isChecked ? await previewChange(client, change) : undefined;
-  const costs = accept && preview ? requireConsent(await costsOfPreview(client, preview), accept) : [];
-  if (!warn) return;
-  const risks = await redundancyWarnings(client, async () => preview ?? previewChange(client, change));
-  for (const sentence of new Set([...costs, ...risks])) warn(sentence);
-}
-
-async function harmOf(
-  client: ControlClient,
-  before: Configuration,
-  { operations }: ConfigurationChange,
-): Promise<string | undefined> {
-  const deletions = deletionsBy(before, operations);
-  return describeHarm(deletions, deletions.services.length > 0 ? (await client.status()).resources : []);
+  { before, after }: { readonly before: Configuration; readonly after: Configuration },
+  { force, progress }: CommitOptions,
+): Promise<string[]> {
+  const preview = await previewChange(client, change);
+  const { errors, warnings } = await pullImages(client, preview ? await neededImages(preview) : [], progress);
+  if (errors.length > 0 && !force) throw imageError(errors);
+  const isSkipped = !preview && !configuredImages(after).isSubsetOf(configuredImages(before));
+  return [...errors.map((each) => `forced: ${each}`), ...warnings, ...(isSkipped ? [NOT_PULLED] : [])];
 }
 
 /**
@@ -289,43 +284,15 @@ export async function pullImagesFor(
     changeToJson(diffConfigurations(configuration, draft.configuration())),
   );
   const { errors, warnings } = await pullImages(client, preview ? await neededImages(preview) : [], progress);
-  if (errors.length > 0) throw agentError(errors);
+  if (errors.length > 0) throw imageError(errors);
   return warnings;
 }
 
 const NOT_PULLED = 'the new container image was not pulled in advance, because no preview is available';
-const MAX_LISTED_ERRORS = 10;
 
-function agentError(errors: readonly string[]): HoldfastError {
-  const more = errors.length > MAX_LISTED_ERRORS ? [`and ${errors.length - MAX_LISTED_ERRORS} more`] : [];
-  const problem = [...errors.slice(0, MAX_LISTED_ERRORS), ...more].join('; ');
-  return new HoldfastError('AGENT_REFUSES', { problem, count: errors.length });
-}
-
-/** Validates the new configuration and returns its new warnings. @throws HoldfastError CONFIG_INVALID */
-async function checkResult(
-  client: ControlClient,
-  before: Configuration,
-  after: Configuration,
-): Promise<string[]> {
-  const nodes = namesUnconfiguredNode(after) ? (await client.status()).nodes.map((each) => each.name) : [];
-  const options = nodes.length > 0 ? { nodes } : {};
-  const old = validateConfiguration(before, options);
-  const isNew = (found: readonly Finding[]): ((each: Finding) => boolean) => {
-    const known = new Set(found.map(({ problem }) => problem));
-    return ({ problem }) => !known.has(problem);
-  };
-  const { errors, warnings } = validateConfiguration(after, options);
-  const newErrors = errors.filter(isNew(old.errors));
-  if (newErrors.length > 0) throw findingsError(newErrors);
-  const added = warnings.filter(isNew(old.warnings)).map(({ problem }) => problem);
-  return [...added, ...(await tiebreakerWarnings(client, before, after))];
-}
-
-/** Returns true if a location constraint names an unconfigured node, which may still be a cluster member. */
-function namesUnconfiguredNode({ constraints, nodes }: Configuration): boolean {
-  const configured = new Set(nodes.flatMap((each) => [each.id, each.name]));
-  return constraints.some(
-    (each) => each.kind === 'location' && each.node !== undefined && !configured.has(each.node),
+function imageError(errors: readonly string[]): HoldfastError {
+  return listFindings(
+    'AGENT_REFUSES',
+    errors.map((problem) => ({ id: '', entity: '', problem })),
   );
 }

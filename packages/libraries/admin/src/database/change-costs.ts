@@ -25,7 +25,10 @@ export function costsOfStep(
 }
 
 /** Returns what the transitions from one state of the cluster to another would cost its databases. */
-export async function costsOfPreview(client: ControlClient, { now, after }: Preview): Promise<PlannedCost[]> {
+export async function costsOfPreview(
+  client: Pick<ControlClient, 'databaseSetup'>,
+  { now, after }: Preview,
+): Promise<PlannedCost[]> {
   const { databaseChanges } = await import('@holdfast/what-if');
   const information = { ...now, configuration: after.configuration };
   return currentCosts(information, databaseChanges(now, after), askThrough(client), Date.now());
@@ -44,7 +47,7 @@ export function acceptance(accept: readonly CostKind[] = []): { readonly accept?
 }
 
 /** A user who may not run the agent gets no answer. */
-function askThrough(client: ControlClient): AskAgent {
+function askThrough(client: Pick<ControlClient, 'databaseSetup'>): AskAgent {
   return async (request) => {
     try {
       return (await client.databaseSetup(request, { timeoutMs: ANSWER_MS })).output;

@@ -119,7 +119,7 @@ async function configure(
       if (each.problem === undefined && each.value.movedTo)
         log(`${each.node}: the unused database is in ${each.value.movedTo}`);
   }
-  await editConfiguration(client, edit);
+  await editConfiguration(client, edit, { isChecked: false });
   log(`configured ${id}; waiting for the primary`);
 }
 

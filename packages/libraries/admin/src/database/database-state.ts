@@ -3,7 +3,7 @@ import { degradedInstances, isUnheard } from '@holdfast/health';
 import { type ClusterInformation, resourceIdOf, resourceValues } from '@holdfast/model';
 import { noLeaderError } from '@holdfast/protocol';
 import { type CopyReport, catchUpProblem, type ReplicationRecord } from '@holdfast/replication';
-import { previewChange } from '../configuration/change-preview.ts';
+import { awaitReports } from '../configuration/change-preview.ts';
 import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
 import { readDatabases, valueIn } from './read-databases.ts';
 
@@ -149,8 +149,8 @@ export class DatabaseState {
 export async function readCluster(
   client: ControlClient,
 ): Promise<{ readonly information: ClusterInformation; readonly status: StatusReport }> {
-  const preview = await previewChange(client);
-  // `previewChange` hides some errors, so repeat the request directly to throw the cluster's own error.
+  const preview = await awaitReports(client);
+  // `awaitReports` hides some errors, so repeat the request directly to throw the cluster's own error.
   if (preview === undefined) await client.preview();
   const status = await client.status();
   if (preview === undefined || !status.quorate || isUnheard(status)) throw noLeaderError(status);

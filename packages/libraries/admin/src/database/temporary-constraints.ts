@@ -6,9 +6,12 @@ import {
   changeToJson,
   diffConfigurations,
 } from '@holdfast/model';
-import { previewChange } from '../configuration/change-preview.ts';
+import { awaitReports } from '../configuration/change-preview.ts';
 import { editConfiguration, fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { clusterTimeMs, retryUntil, ruleDate } from '../configuration/timed-edit.ts';
+
+/** The procedure has checked its steps, and clients wait for them. */
+const UNCHECKED = { isChecked: false };
 
 /** Restrictions on the placement of a database's instances during one step of a command. */
 export interface Placement {
@@ -62,7 +65,11 @@ export class TemporaryConstraints {
     await retryUntil(Date.now() + RETRY_MS, async () => {
       const until = await this.#dateIn(lifetimeMs);
       if (this.#isClosed) return;
-      this.#lastEdit = editConfiguration(this.#client, (draft) => this.#write(draft, placement, until));
+      this.#lastEdit = editConfiguration(
+        this.#client,
+        (draft) => this.#write(draft, placement, until),
+        UNCHECKED,
+      );
       await this.#lastEdit;
     });
   }
@@ -83,7 +90,11 @@ export class TemporaryConstraints {
     await this.#lastEdit.catch(() => undefined);
     await retryUntil(Date.now() + RETRY_MS, async () => {
       const until = remainder ? await this.#dateIn(remainder.lifetimeMs) : '';
-      await editConfiguration(this.#client, (draft) => this.#write(draft, remainder?.placement ?? {}, until));
+      await editConfiguration(
+        this.#client,
+        (draft) => this.#write(draft, remainder?.placement ?? {}, until),
+        UNCHECKED,
+      );
     });
     this.#lastEdit = undefined;
   }
@@ -99,7 +110,7 @@ export class TemporaryConstraints {
     this.#write(draft, placement, '9999-01-01T00:00:00Z');
     const change = diffConfigurations(configuration, draft.configuration());
     const json = change.operations.length === 0 ? undefined : changeToJson(change);
-    return (await previewChange(this.#client, json))?.after;
+    return (await awaitReports(this.#client, json))?.after;
   }
 
   get #ids(): readonly [string, string, string] {

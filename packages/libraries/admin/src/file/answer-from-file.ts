@@ -1,3 +1,4 @@
+import { ControlClient } from '@holdfast/client';
 import { ConfigurationDraft, setInBlocks, setNodeAttribute } from '@holdfast/formats';
 import {
   type AttributeBlock,
@@ -8,6 +9,9 @@ import {
   revisionedConfigurationToJson,
   type TicketChange,
 } from '@holdfast/model';
+import type { ChangeAnswer, CheckLevel } from '@holdfast/protocol';
+import { COST_KINDS } from '@holdfast/replication';
+import { checkChange } from '../check/check-change.ts';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import { CibFile } from './cib-file.ts';
 
@@ -31,7 +35,11 @@ export async function answerFromFile(path: string, route: string, body: unknown)
     case 'GET configuration':
       return revisionedConfigurationToJson(file.read().state);
     case 'POST configuration':
-      return change(file, body as { readonly change: unknown; readonly dryRun?: boolean });
+      return change(
+        file,
+        body as ChangeBody,
+        (new URLSearchParams(query).get('check') ?? 'all') as CheckLevel,
+      );
     case 'POST preview':
       return preview(file, (body as { readonly change?: unknown }).change);
     case 'GET status': {
@@ -53,12 +61,24 @@ export async function answerFromFile(path: string, route: string, body: unknown)
   }
 }
 
-function change(file: CibFile, body: { readonly change: unknown; readonly dryRun?: boolean }): unknown {
+interface ChangeBody {
+  readonly change: unknown;
+  readonly dryRun?: boolean;
+}
+
+async function change(
+  file: CibFile,
+  { change, dryRun = false }: ChangeBody,
+  level: CheckLevel,
+): Promise<ChangeAnswer> {
+  const source = new ControlClient({ answer: (route, body) => answerFromFile(file.path, route, body) });
+  const options = { level, accept: COST_KINDS, wantsPlan: dryRun, showsEffects: dryRun };
+  const verdict = await checkChange(source, file.read().state.configuration, change, options);
   const { information, state } = file.read();
-  const next = applyChange(state, changeFromJson(body.change));
+  const next = applyChange(state, changeFromJson(change));
   if (next instanceof HoldfastError) throw next;
-  if (!body.dryRun) file.write({ ...information, configuration: next.configuration });
-  return { revision: next.counter };
+  if (!dryRun) file.write({ ...information, configuration: next.configuration });
+  return { revision: next.counter, ...verdict };
 }
 
 /** Deletes a node's status entry, so that the node counts as cleanly offline. */

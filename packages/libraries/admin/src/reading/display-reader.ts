@@ -7,7 +7,7 @@ import {
   revisionedConfigurationFromJson,
 } from '@holdfast/model';
 import { lacksMajority } from '@holdfast/protocol';
-import { previewChange } from '../configuration/change-preview.ts';
+import { readState } from '../configuration/change-preview.ts';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import { isConfirmed, type Staleness, stalenessOf } from './staleness.ts';
 
@@ -24,7 +24,7 @@ export interface DisplayReaderOptions {
 
 /**
  * Reads the cluster for display: from the leader or, without one, from the responding node's copy. A result must never
- * be the base of a change or of a wait. Those use `fetchConfiguration` and `previewChange`, which need a leader.
+ * be the base of a change or of a wait. Those use `fetchConfiguration` and `readState`, which need a leader.
  */
 export class DisplayReader {
   readonly #client: ControlClient;
@@ -51,12 +51,12 @@ export class DisplayReader {
   }
 
   /**
-   * Returns the policy engine's input, or undefined as `previewChange` does. A stale one has the operations and fail
+   * Returns the policy engine's input, or undefined as `readState` does. A stale one has the operations and fail
    * counts of the responding node only. @throws HoldfastError
    */
   state(): Promise<ClusterInformation | undefined> {
     return this.read(
-      async (signal) => (await previewChange(this.#client, undefined, { signal }))?.now,
+      (signal) => readState(this.#client, { signal }),
       async () => withLocalTime((await this.#client.localPreview()).now),
     );
   }

@@ -10,7 +10,7 @@ import {
   withRecordsOf,
   withRecordsRenamed,
 } from '@holdfast/model';
-import { previewChange } from '../configuration/change-preview.ts';
+import { requireReports } from '../configuration/change-preview.ts';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { readInput } from '../configuration/read-input.ts';
 import { resolveHostNames } from '../configuration/resolve-host-names.ts';
@@ -110,7 +110,7 @@ async function readAssumed(
 
 /** Reads the live state. Drops `execution-date`, which is shown to the user only for recorded inputs. */
 async function readLive(client: ControlClient): Promise<ClusterInformation> {
-  const information = (await previewChange(client))?.now ?? (await readLastTransition(client));
+  const information = (await requireReports(client))?.now ?? (await readLastTransition(client));
   const { 'execution-date': _, ...header } = information.header;
   return { ...information, header };
 }
@@ -132,7 +132,7 @@ async function readMerged(
 ): Promise<SimulationInput> {
   const configuration = base ?? (await fetchConfiguration(client)).configuration;
   const { configuration: after } = await resolveHostNames(client, configuration, update(configuration));
-  const preview = await previewChange(client, changeToJson(diffConfigurations(configuration, after)));
+  const preview = await requireReports(client, changeToJson(diffConfigurations(configuration, after)));
   if (preview) return { information: preview.after, now: preview.now };
   const now = await readLastTransition(client);
   return { information: { ...now, configuration: { ...after, nodes: now.configuration.nodes } }, now };

@@ -1,11 +1,11 @@
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { lacksMajority } from '@holdfast/protocol';
-import { previewChange } from '../configuration/change-preview.ts';
+import { requireReports } from '../configuration/change-preview.ts';
 
 /** Formats the cluster's current placement and promotion scores, one per line. @throws HoldfastError */
 export async function liveScores(client: ControlClient, status?: StatusReport): Promise<string> {
   if (status && lacksMajority(status)) return 'scores are not available without a leader';
-  const preview = await previewChange(client);
+  const preview = await requireReports(client);
   if (!preview) return 'scores are not available from the cluster';
   const [{ computeTransition }, { formatScores }] = await Promise.all([
     import('@holdfast/policy-engine'),

@@ -5,7 +5,7 @@ import {
   type Goal,
   reportsOf,
 } from '@holdfast/admin';
-import type { ConfigurationDraft } from '@holdfast/formats';
+import { type ConfigurationDraft, locateError, type SourceText } from '@holdfast/formats';
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import type { CostKind } from '@holdfast/replication';
 import type { PreviewStep } from '@holdfast/what-if';
@@ -29,6 +29,8 @@ export interface ChangeDetails {
   readonly done: string;
   /** The configuration that the user saw and based the edit on. */
   readonly base?: RevisionedConfiguration;
+  /** The text of the edit, to whose lines errors refer. */
+  readonly source?: SourceText;
   /** Returns true for steps that are the command's purpose and need no interactive confirmation. */
   readonly isIntended?: (step: PreviewStep) => boolean;
   /** What `--wait` waits for. @default the resources that the change writes */
@@ -67,19 +69,23 @@ export abstract class EditCommand extends PreviewableCommand {
   protected async commit(
     flags: ChangeFlags,
     edit: (draft: ConfigurationDraft) => void,
-    { done, base, isIntended }: ChangeDetails,
+    { done, base, isIntended, source }: ChangeDetails,
   ): Promise<EditResult> {
     const result = await editConfiguration(this.client(flags), edit, {
       ...this.commitOptions(flags, isIntended),
       ...(base ? { base } : {}),
+    }).catch((error: unknown) => {
+      if (!(error instanceof HoldfastError) || error.position || !source) throw error;
+      // The line of a valid statement is not quoted, because it may contain a password.
+      this.sourceText = undefined;
+      throw locateError(error, [source]);
     });
     for (const note of result.notes) this.printLines(`note: ${note}`);
-    for (const warning of result.warnings) this.logToStderr(`warning: ${warning}`);
     if (!result.changed) this.printLines('nothing to change');
     else if (result.applied) this.printLines(done);
     else {
       this.printLines('the change is valid; nothing was applied');
-      this.printPreview(result.plan);
+      this.printPreview(result.plan, result.unreported);
     }
     return result;
   }
@@ -106,10 +112,11 @@ export abstract class EditCommand extends PreviewableCommand {
   }
 
   protected commitOptions(flags: ChangeFlags, isIntended?: (step: PreviewStep) => boolean): CommitOptions {
-    // Editing a CIB file stops no resources, so it needs no confirmation.
-    if (this.fileOf(flags)) return { dryRun: flags['dry-run'], force: flags.force, allowDeletion: true };
-    const consent = consentFor({ ...flags, ...(isIntended ? { isIntended } : {}) });
     const warn = (message: string): void => this.logToStderr(`warning: ${message}`);
+    // Editing a CIB file stops no resources, so it needs no confirmation.
+    if (this.fileOf(flags))
+      return { dryRun: flags['dry-run'], force: flags.force, allowDeletion: true, warn };
+    const consent = consentFor({ ...flags, ...(isIntended ? { isIntended } : {}) });
     const progress = (line: string): void => this.logToStderr(line);
     return {
       dryRun: flags['dry-run'],

@@ -27,7 +27,14 @@ export async function editUntilAccepted<T>(text: string, steps: EditSteps<T>): P
         return result;
       } catch (error) {
         if (!(error instanceof HoldfastError) || FINAL_ERRORS.includes(error.code)) throw error;
-        if (!(await steps.confirm?.([...explainError(error, current.text), 'Edit again?'].join('\n'))))
+        if (
+          !(await steps.confirm?.(
+            [
+              ...explainError(error, error.details.id === undefined ? current.text : undefined),
+              'Edit again?',
+            ].join('\n'),
+          ))
+        )
           throw error;
         edited = steps.edit(current.text, error.position?.line);
         current.remove();

@@ -1,10 +1,10 @@
 import {
-  costsOfPreview,
+  awaitReports,
+  checkCosts,
   fetchConfiguration,
   planBetween,
   previewChange,
   redundancyWarnings,
-  requireConsent,
   withoutNode,
 } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
@@ -53,8 +53,9 @@ export abstract class PreviewableCommand extends HoldfastCommand {
     return reader.staleness ? undefined : prediction();
   }
 
-  protected printPreview(plan: TransitionPreview | undefined): void {
-    if (plan === undefined) this.printLines('the effects of this change cannot be predicted');
+  protected printPreview(plan: TransitionPreview | undefined, unreported: readonly string[] = []): void {
+    const cause = unreported.length > 0 ? ` without a report from ${listed(unreported)}` : '';
+    if (plan === undefined) this.printLines(`the effects of this change cannot be predicted${cause}`);
     else if (plan.steps.length === 0) this.printLines('no resources would stop, start or move');
     else this.printLines('expected effects:', ...previewLines(plan).map((line) => `  ${line}`));
   }
@@ -93,9 +94,14 @@ export abstract class PreviewableCommand extends HoldfastCommand {
     if (this.fileOf(flags)) return;
     const client = this.client(flags);
     if (!resources.some(({ agent }) => /^ocf:holdfast:(postgres|mariadb|mysql)$/.test(agent))) return;
-    const { now } = (await this.predict(flags, () => previewChange(client))) ?? {};
-    const costs = now ? await costsOfPreview(client, { now, after: await simulate(now) }) : [];
-    for (const line of requireConsent(costs, flags.accept ?? [])) this.logToStderr(`warning: ${line}`);
+    const preview = await this.predict(flags, () => awaitReports(client));
+    if (!preview) return;
+    const costs = await checkCosts(
+      client,
+      { ...preview, after: await simulate(preview.now) },
+      flags.accept ?? [],
+    );
+    for (const line of costs) this.logToStderr(`warning: ${line}`);
   }
 
   /**

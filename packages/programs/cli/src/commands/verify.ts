@@ -1,5 +1,6 @@
 import { type AgentFindings, agentFindings, readInput } from '@holdfast/admin';
-import { readConfiguration } from '@holdfast/formats';
+import { readConfiguration, withLines } from '@holdfast/formats';
+import type { ErrorFinding } from '@holdfast/model';
 import { type Configuration, EXIT, HoldfastError, LIMITS, validateConfiguration } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
@@ -29,7 +30,9 @@ export class Verify extends HoldfastCommand {
       args.file === undefined ? (await this.client(flags).status()).nodes.map((each) => each.name) : [];
     const found = validateConfiguration(configuration, nodes.length > 0 ? { nodes } : {});
     const agents = await this.#agents(configuration, flags, args.file !== undefined);
-    const errors = [...structureErrors, ...found.errors.map((each) => each.problem), ...agents.errors];
+    const sources = this.sourceText === undefined ? [] : [{ name: args.file, text: this.sourceText }];
+    const located = (all: readonly ErrorFinding[]) => withLines(all, sources).map(({ problem }) => problem);
+    const errors = [...structureErrors, ...located([...found.errors, ...agents.errors])];
     const warnings = [...notes, ...found.warnings.map((each) => each.problem), ...agents.warnings];
     if (!flags.quiet) for (const each of warnings) this.printLines(`warning: ${each}`);
     for (const each of errors) this.logToStderr(`error: ${each}`);

@@ -25,7 +25,7 @@ import {
   CIB_SCHEMA,
   CLUSTER_OPTIONS,
   type Configuration,
-  type Finding,
+  type ErrorFinding,
   HoldfastError,
   isTrue,
   type RevisionedConfiguration,
@@ -383,8 +383,8 @@ export class ConfigureLevel {
   async #verify(configuration: Configuration): Promise<void> {
     const { errors, warnings } = validateConfiguration(configuration);
     const agents = await this.#host.agents(configuration);
-    const problems = (found: readonly Finding[]): string[] => found.map(({ problem }) => problem);
-    for (const each of [...problems(errors), ...agents.errors]) this.#host.print(`error: ${each}`);
+    const problems = (found: readonly ErrorFinding[]): string[] => found.map(({ problem }) => problem);
+    for (const each of problems([...errors, ...agents.errors])) this.#host.print(`error: ${each}`);
     for (const each of [...problems(warnings), ...agents.warnings]) this.#host.print(`warning: ${each}`);
   }
 }

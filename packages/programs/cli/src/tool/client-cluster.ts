@@ -158,7 +158,8 @@ export class ClientCluster implements Cluster {
         return null;
       }
       case 'change':
-        return this.#client.change(request);
+        // Pacemaker's programs do not check a change against the agents, and scripts rely on that.
+        return this.#client.change({ ...request, check: 'none' });
       case 'attribute':
         return this.#client.attribute(request);
       case 'siteTicket':

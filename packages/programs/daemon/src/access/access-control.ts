@@ -86,6 +86,14 @@ export class AccessControl {
     await this.#check(bound, { kind: 'all', right: needs === 'history' ? 'read' : needs }, action);
   }
 
+  /** Returns whether `require` would succeed. */
+  permits(peer: PeerIdentity | null, needs: Requirement): Promise<boolean> {
+    return this.require(peer, needs, '').then(
+      () => true,
+      () => false,
+    );
+  }
+
   /**
    * Authorizes the content of a request whose route `admit` has accepted, forwards it to the node, and removes from the
    * response what the user may not see.

@@ -24,6 +24,7 @@ import type { WatchStreams } from './watch-streams.ts';
 export interface ControlCall {
   readonly signal: AbortSignal;
   readonly peer: PeerIdentity | null;
+  readonly query: Readonly<Record<string, string>>;
 }
 
 /** Handles one route. `body` is the parsed JSON of a POST, or the query of a GET. */
@@ -131,7 +132,7 @@ export class ControlServer {
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [path = '/', query] = (request.url ?? '/').split('?', 2);
+    const [path = '/', search] = (request.url ?? '/').split('?', 2);
     const route = `${request.method} ${path}`;
     const disconnected = new AbortController();
     // Abort only if the client disconnected early, since every abort creates an error with a stack trace.
@@ -150,12 +151,16 @@ export class ControlServer {
         this.#options.watch.open(response);
         return;
       }
+      const query = Object.fromEntries(new URLSearchParams(search));
       const body =
         request.method === 'POST'
           ? await this.#bodies.readJson(request, peer?.uid ?? null, () => this.#options.maySendLarge?.(peer))
-          : Object.fromEntries(new URLSearchParams(query));
+          : query;
       this.#connections.markBusy(socketOf(request));
-      const answer = await this.#withTimeout(handler(body, { signal: disconnected.signal, peer }), route);
+      const answer = await this.#withTimeout(
+        handler(body, { signal: disconnected.signal, peer, query }),
+        route,
+      );
       if (
         answer.ok &&
         (answer.value instanceof StreamableConfiguration || answer.value instanceof JsonText)

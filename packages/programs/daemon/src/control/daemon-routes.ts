@@ -6,6 +6,7 @@ import {
   type ApiRequest,
   type ApiResponse,
   type Author,
+  CHECK_LEVELS,
   CONTROL_PATHS,
   type DaemonReport,
   errorResponse,
@@ -13,7 +14,6 @@ import {
 } from '@holdfast/protocol';
 import { COST_KINDS } from '@holdfast/replication';
 import type { AccessControl } from '../access/access-control.ts';
-import { withAgentCheck } from '../agents/check-change.ts';
 import { readSetupRequest } from '../agents/database-setup.ts';
 import { readImageRequest } from '../agents/image-puller.ts';
 import { readReloadRequest } from '../agents/service-reloader.ts';
@@ -26,7 +26,7 @@ import type { DaemonMetrics } from '../lifecycle/daemon-metrics.ts';
 import type { NodeAdapters } from '../lifecycle/node-adapters.ts';
 import type { RuntimeLifecycle } from '../lifecycle/runtime-lifecycle.ts';
 import { API_REQUESTS, readRequest } from './api-requests.ts';
-import type { ControlHandler } from './control-server.ts';
+import type { ControlCall, ControlHandler } from './control-server.ts';
 import { drillRoutes } from './drill-routes.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { withQuorumRemedy } from './quorum-remedy.ts';
@@ -147,11 +147,12 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
     ),
   };
   for (const route of Object.keys(API_REQUESTS)) {
-    handlers[route] = async (body, { peer }) => {
+    handlers[route] = async (body, call) => {
       const fields = new RequestFields(body);
-      const send = PLANNED_WORK.includes(route) ? withConsent(parts, sendWithAuthor, fields) : sendWithAuthor;
-      if (route === CONTROL_PATHS.change) return changeConfiguration(parts, send, fields, peer);
-      return access.request(readRequest(route, fields), peer, (request) => send(request, peer));
+      const send = PLANNED_WORK.includes(route)
+        ? withCheck(parts, sendWithAuthor, fields, call)
+        : sendWithAuthor;
+      return access.request(readRequest(route, fields), call.peer, (request) => send(request, call.peer));
     };
   }
   handlers[CONTROL_PATHS.configuration] = async (body, { peer }) => {
@@ -165,12 +166,34 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
   return Object.fromEntries(Object.entries(handlers).map(([route, each]) => [route, explained(parts, each)]));
 }
 
-/** Wraps `send` so that it refuses the costs that a request's body does not accept. */
-function withConsent({ lifecycle }: DaemonParts, send: SendRequest, fields: RequestFields): SendRequest {
+/** Wraps `send` so that it checks a request as the body and the query ask for. */
+function withCheck(
+  { lifecycle, access }: DaemonParts,
+  send: SendRequest,
+  fields: RequestFields,
+  { query, signal }: ControlCall,
+): SendRequest {
   const { accept = [] } = fields.optionalChoices('accept', COST_KINDS);
-  const accepted = fields.flag('force', false) ? COST_KINDS : accept;
-  return (request, peer) =>
-    lifecycle.runtime?.costs.guard(request, accepted, (each) => send(each, peer)) ?? send(request, peer);
+  const isForced = fields.flag('force', false);
+  const level = new RequestFields({ check: isForced ? 'warn' : 'all', ...query }).oneOf(
+    'check',
+    CHECK_LEVELS,
+  );
+  return async (request, peer) => {
+    const isChange = request.kind === 'change' || request.kind === 'changeStaged';
+    const options = {
+      level: isChange ? level : 'none',
+      accept: isForced ? COST_KINDS : accept,
+      wantsPlan: isChange && request.dryRun === true,
+      showsEffects: isChange && level !== 'none' && (await access.permits(peer, 'read')),
+    } as const;
+    const sendIfAwaited = async (each: ApiRequest) =>
+      // A client that has given up during the check must not find its change applied later.
+      signal.aborted
+        ? errorResponse(new HoldfastError('REQUEST_INVALID', { problem: 'the client has left' }))
+        : send(each, peer);
+    return lifecycle.runtime?.changes.guard(request, options, sendIfAwaited) ?? send(request, peer);
+  };
 }
 
 /** Wraps a handler so that its errors about a missing leader give the remedy. */
@@ -189,10 +212,7 @@ async function visibleReport(
   { access, report }: DaemonParts,
   peer: PeerIdentity | null,
 ): Promise<DaemonReport> {
-  const mayRead = await access.require(peer, 'some-read', 'list the nodes').then(
-    () => true,
-    () => false,
-  );
+  const mayRead = await access.permits(peer, 'some-read');
   const { reach, ...rest } = report();
   return mayRead && reach ? { ...rest, reach } : rest;
 }
@@ -207,21 +227,6 @@ async function clusterState(
   const { seen, audits } = lifecycle.running;
   const state = await currentState(seen, status.value as StatusReport);
   return { ok: true, value: await access.visibleState(peer, { ...state, lastChange: lastChangeIn(audits) }) };
-}
-
-/** Handles a configuration change. A dry run is also validated against the agents, unless `force` is set. */
-async function changeConfiguration(
-  { access, lifecycle }: DaemonParts,
-  send: SendRequest,
-  fields: RequestFields,
-  peer: PeerIdentity | null,
-): Promise<ApiResponse> {
-  const wanted = readRequest(CONTROL_PATHS.change, fields);
-  return access.request(wanted, peer, async (request) => {
-    const answer = await send(request, peer);
-    if (request.kind !== 'change' || !request.dryRun || fields.flag('force', false)) return answer;
-    return withAgentCheck(lifecycle.running, request.change, answer);
-  });
 }
 
 /** Adds the author for the audit record to a write request. @throws HoldfastError CONFIG_INVALID */

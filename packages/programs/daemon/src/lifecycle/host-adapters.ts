@@ -18,6 +18,7 @@ export interface ProgramFiles {
   readonly spawner?: string;
   readonly policyWorker: URL;
   readonly accessWorker: URL;
+  readonly checkWorker: URL;
   /** The program that delivers webhook and mail alerts. Default: the source file. */
   readonly alertProgram?: string;
   /** The directory of this version's files. */
@@ -33,6 +34,7 @@ type HostAdapters = Pick<
   | 'createCodec'
   | 'policyWorker'
   | 'accessWorker'
+  | 'checkWorker'
   | 'alertProgram'
 >;
 
@@ -41,6 +43,7 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
   return {
     policyWorker: programs.policyWorker,
     accessWorker: programs.accessWorker,
+    checkWorker: programs.checkWorker,
     alertProgram:
       programs.alertProgram ??
       fileURLToPath(new URL('../../../../monitoring/alerts/src/program/main.ts', import.meta.url)),

@@ -78,6 +78,7 @@ export interface NodeAdapters {
   readonly policyWorker: URL;
   /** Script of the worker thread that evaluates ACLs. */
   readonly accessWorker: URL;
+  readonly checkWorker: URL;
   /** The program that delivers webhook and mail alerts. */
   readonly alertProgram: string;
 }

@@ -17,7 +17,7 @@ import {
 } from '@holdfast/protocol';
 import { AddressBook } from '../addresses/address-book.ts';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
-import { CostCheck } from '../control/cost-check.ts';
+import { ChangeGuard, ONLY_COSTS } from '../changes/change-guard.ts';
 import { EnvelopePort } from '../driver/envelope-port.ts';
 import { EpochGuard } from '../driver/epoch-guard.ts';
 import { SYSTEM_CLOCK } from '../driver/monotonic-clock.ts';
@@ -50,7 +50,7 @@ export class NodeRuntime implements MeasuredNode {
   readonly seen: DaemonView & AgentActions;
   readonly services: NodeServices;
   readonly privateParameters: PrivateParameters;
-  readonly costs: CostCheck;
+  readonly changes: ChangeGuard;
   readonly observers: Observers;
   readonly #options: NodeRuntimeOptions;
   readonly #transport: Transport;
@@ -85,7 +85,7 @@ export class NodeRuntime implements MeasuredNode {
     const unguarded = () => this.observers.unguarded();
     this.services = offerServices(options, { ...parts, addresses: this.#addresses, unguarded, request });
     this.privateParameters = new PrivateParameters((query) => this.services.agents.ofCluster(query));
-    this.costs = this.#createCostCheck();
+    this.changes = this.#createChangeGuard();
     this.#policy = this.#createPolicyThread();
     this.#driver = this.#createDriver();
     this.#agentCommands = this.#createAgentCommands();
@@ -176,6 +176,7 @@ export class NodeRuntime implements MeasuredNode {
     await stopPart(logger, 'driver', () => this.#driver.stop());
     this.#messages.stop();
     await stopPart(logger, 'policy thread', () => this.#policy.stop());
+    await stopPart(logger, 'check thread', () => this.changes.stop());
     await stopPart(logger, 'transport', () => this.#transport.stop());
     await stopPart(logger, 'process runner', () => this.#runners.processes.stop());
     await stopPart(logger, 'fence runner', () => this.#runners.fences.stop());
@@ -297,13 +298,14 @@ export class NodeRuntime implements MeasuredNode {
     };
   }
 
-  #createCostCheck(): CostCheck {
-    return new CostCheck({
+  #createChangeGuard(): ChangeGuard {
+    return new ChangeGuard({
       self: this.#options.first.name,
-      policyWorker: this.#options.adapters.policyWorker,
+      checkWorker: this.#options.adapters.checkWorker,
+      services: this.services,
       configuration: () => this.configuration?.configuration,
+      stagedParts: (id, parts) => this.#core.stagedParts(id, parts),
       request: (request) => this.request(request),
-      setUpDatabase: (step) => this.services.databases.request(step),
     });
   }
 
@@ -373,7 +375,7 @@ export class NodeRuntime implements MeasuredNode {
         ping: (node, timeoutMs) => this.network.ping(node, timeoutMs),
         queryFenceAgent: (question) => this.#runners.fences.query(question),
       },
-      operatorRequest: (each) => this.costs.guard(each, [], this.seen.request),
+      operatorRequest: (each) => this.changes.guard(each, ONLY_COSTS, this.seen.request),
     });
   }
 }

@@ -8,7 +8,6 @@ import { assert } from '@holdfast/ports';
 import {
   computePreview,
   computeStableTransition,
-  databaseChanges,
   executionDate,
   type InactiveResource,
   inactiveAfterLoss,
@@ -49,7 +48,7 @@ port.on('message', (job: PolicyRequest) => {
     const { now, after = now, events } = job;
     const then = injectEvents(after, events, executionDate(now) ?? 0).information;
     const plan = computePreview(now, then);
-    reply({ kind: 'plan', plan, lines: previewLines(plan), databases: databaseChanges(now, then) });
+    reply({ kind: 'plan', plan, lines: previewLines(plan) });
     return;
   }
   // An error here is deliberately not caught: it kills the thread, and the replacement is sent the full state.

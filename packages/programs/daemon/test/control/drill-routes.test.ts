@@ -19,7 +19,7 @@ test.each([
     const authorOf = async (): Promise<DrillAuthor> => ({ user: 'alice', host: 'n1', command: 'drill web' });
     const routes = drillRoutes(() => coordinator, authorOf);
     const signal = hasGone ? AbortSignal.abort() : new AbortController().signal;
-    await routes['POST /v1/drill']?.(body, { peer: null, signal });
+    await routes['POST /v1/drill']?.(body, { peer: null, query: {}, signal });
     expect(cancelled).toEqual(expected);
   },
 );

@@ -110,7 +110,11 @@ async function startDaemon(
       configuration: parseLocalConfiguration(JSON.stringify(settings), 'test'),
       adapters: {
         ...networkAdapters([]),
-        ...hostAdapters({ policyWorker: new URL('file:///none'), accessWorker: new URL('file:///none') }),
+        ...hostAdapters({
+          policyWorker: new URL('file:///none'),
+          accessWorker: new URL('file:///none'),
+          checkWorker: new URL('file:///none'),
+        }),
         createCore: (options) => new JoinOnlyCore(options),
       },
       logger: {

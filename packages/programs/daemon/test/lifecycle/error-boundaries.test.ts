@@ -37,7 +37,7 @@ async function startCluster(): Promise<{ client: ControlClient; fatal: unknown[]
     configuration: parseLocalConfiguration(JSON.stringify(settings), 'test'),
     adapters: {
       ...networkAdapters(GOSSIP_TOPICS),
-      ...hostAdapters({ policyWorker: none, accessWorker: none }),
+      ...hostAdapters({ policyWorker: none, accessWorker: none, checkWorker: none }),
       createCore: (options) => new ClusterNode(options, REQUEST_HANDLERS),
     },
     logger: { log: () => undefined, flush: () => undefined, reopen: () => undefined, problem: undefined },

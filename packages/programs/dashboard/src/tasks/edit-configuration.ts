@@ -9,6 +9,7 @@ import {
 import type { ControlClient } from '@holdfast/client';
 import {
   ConfigurationDraft,
+  locateError,
   preserveRuntimeRecords,
   privateParameterNames,
   readStatements,
@@ -16,8 +17,6 @@ import {
 import {
   agentsIn,
   type Configuration,
-  changeToJson,
-  diffConfigurations,
   HoldfastError,
   harmlessData,
   revisionedConfigurationFromJson,
@@ -56,18 +55,14 @@ export async function openConfiguration(client: ControlClient): Promise<{ base: 
 
 /** Validates an edit, and returns its diff and its transition. @throws HoldfastError as `commitDraft` */
 export async function previewEdit(client: ControlClient, edit: Edit): Promise<EditPreview> {
-  const lostRedundancy: string[] = [];
-  const { result, before, after, redact } = await commit(client, edit, {
-    dryRun: true,
-    warn: (sentence) => lostRedundancy.push(sentence),
-  });
+  const { result, before, after, redact } = await commit(client, edit, { dryRun: true });
   const { changed, plan, notes, warnings } = result;
   return {
     changed,
     difference: configurationDifference(before, after, secretTest(edit.base.privateNames), harmlessData),
     steps: plan ? previewLines(plan) : null,
     isDisruptive: plan?.steps.some(({ hurts }) => hurts) ?? true,
-    warnings: [...lostRedundancy, ...warnings, ...notes].map(redact),
+    warnings: [...warnings, ...notes].map(redact),
     digest: digestOf(edit, plan),
   };
 }
@@ -100,11 +95,11 @@ async function commit(client: ControlClient, { base, text }: Edit, options: Comm
     const draft = new ConfigurationDraft(before);
     const restored = placeholders.restore(typed);
     preserveRuntimeRecords(draft, () => draft.replaceSelection(selectedIds(before, []), restored));
-    await requirePermission(client, before, draft.result(before));
     const result = await commitDraft(client, revisioned, draft, { ...options, accept: [] });
     return { result, before, after: draft.result(before), redact };
-  } catch (error) {
-    if (!(error instanceof HoldfastError)) throw error;
+  } catch (thrown) {
+    if (!(thrown instanceof HoldfastError)) throw thrown;
+    const error = locateError(thrown, [{ text }]);
     // Validation quotes values, which include the restored secrets.
     const details = Object.entries(error.details).map(([key, value]) => [
       key,
@@ -112,15 +107,6 @@ async function commit(client: ControlClient, { base, text }: Edit, options: Comm
     ]);
     throw new HoldfastError(error.code, Object.fromEntries(details), error.position);
   }
-}
-
-/** Has the cluster check that the user may make a change. Other errors are left to the real change. */
-async function requirePermission(client: ControlClient, before: Configuration, after: Configuration) {
-  const change = diffConfigurations(before, after);
-  if (change.operations.length === 0) return;
-  await client.change({ change: changeToJson(change), dryRun: true, force: true }).catch((error: unknown) => {
-    if (!(error instanceof HoldfastError) || !error.code.startsWith('CONFIG_')) throw error;
-  });
 }
 
 function placeholdersOf(configuration: Configuration, { privateNames }: EditBase): SecretPlaceholders {

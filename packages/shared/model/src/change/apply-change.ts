@@ -1,9 +1,8 @@
 import type { Configuration } from '../configuration/configuration.ts';
-import { HoldfastError } from '../errors/holdfast-error.ts';
+import { HoldfastError, listFindings } from '../errors/holdfast-error.ts';
 import { LIMITS } from '../limits.ts';
 import { type EntityDifference, updateIndexInSlices } from '../validate/configuration-index.ts';
 import { entityErrors } from '../validate/entity-errors.ts';
-import type { Finding } from '../validate/finding.ts';
 import type { ChangeOperation, ConfigurationChange, EntityPosition } from './configuration-change.ts';
 import {
   ENTITY_LISTS,
@@ -41,17 +40,6 @@ export function* applyChangeInSlices(
   }
 }
 
-/** Builds a CONFIG_INVALID error that summarizes the given validation errors. */
-export function findingsError(errors: readonly Finding[]): HoldfastError {
-  const shown = errors.slice(0, 5).map((each) => each.problem);
-  const more = errors.length > shown.length ? [`and ${errors.length - shown.length} more`] : [];
-  return new HoldfastError('CONFIG_INVALID', {
-    problem: [...shown, ...more].join('; '),
-    id: errors[0]?.id ?? '',
-    count: errors.length,
-  });
-}
-
 class ChangeApplication {
   readonly #state: RevisionedConfiguration;
   readonly #lists = new Map<EntityKind, EntityList>();
@@ -83,7 +71,7 @@ class ChangeApplication {
         for (const error of entityErrors(after)) errors.push({ level: 'error', entity: key, ...error });
     if (index.bytes > LIMITS.configurationBytes)
       throw new HoldfastError('CONFIG_TOO_LARGE', { size: index.bytes, limit: LIMITS.configurationBytes });
-    if (errors.length > 0) throw findingsError(errors);
+    if (errors.length > 0) throw listFindings('CONFIG_INVALID', errors);
     const counter = this.#state.counter + 1;
     const revisions = new Map(differences.map(({ key, after }) => [key, after ? counter : undefined]));
     const next = yield* this.#state.revisions.withInSlices(revisions);

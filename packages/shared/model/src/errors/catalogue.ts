@@ -307,6 +307,12 @@ export const CATALOGUE = {
     action: 'try again in a few seconds; if the error persists, check holdfast status',
     exitCode: EXIT.unavailable,
   },
+  STATE_INCOMPLETE: {
+    what: 'the effects cannot be predicted without a report from {nodes}',
+    why: 'a leader has just been elected, or the node has just started; nothing was changed',
+    action: 'try again in a few seconds',
+    exitCode: EXIT.unavailable,
+  },
   TEXT_ENCODING: {
     what: 'invalid text encoding: {problem}',
     why: 'input must be UTF-8, UTF-16 with a byte order mark, or in the encoding given in its XML declaration',

@@ -38,7 +38,11 @@ export class ConfigureEdit extends EditCommand {
         if (edited === text) return void this.printLines('nothing was changed');
         this.sourceText = edited;
         const statements = readStatements(edited);
-        return this.change(flags, (draft) => draft.replaceSelection(ids, statements), { done: 'done', base });
+        return this.change(flags, (draft) => draft.replaceSelection(ids, statements), {
+          done: 'done',
+          base,
+          source: { text: edited },
+        });
       },
     });
   }

@@ -85,7 +85,11 @@ export class ConfigureLoad extends RestoringCommand {
       this.printLines(keptSecretsNote(kept));
     };
     const resources = isReplace ? 'all' : statements.flatMap(({ statement }) => statementId(statement) ?? []);
-    return this.change(flags, edit, { done: `loaded ${file}`, goal: { resources } });
+    return this.change(flags, edit, {
+      done: `loaded ${file}`,
+      goal: { resources },
+      source: { name: file === '-' ? 'standard input' : file, text },
+    });
   }
 
   protected override commitOptions(flags: ChangeFlags & { readonly 'old-secrets'?: boolean }): CommitOptions {

@@ -1,4 +1,4 @@
-import { type EditResult, previewChange } from '@holdfast/admin';
+import { type EditResult, readState } from '@holdfast/admin';
 import { type ConfigurationDraft, findInBlocks, setNodeSwitch } from '@holdfast/formats';
 import { isDrained } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
@@ -42,7 +42,7 @@ export class NodeOnline extends NodeEditCommand {
   async #clearTransientStandby(flags: ChangeFlags, node: string): Promise<boolean> {
     if (flags['dry-run']) return false;
     const client = this.client(flags);
-    const states = (await previewChange(client))?.now.status.nodes ?? [];
+    const states = (await readState(client))?.status.nodes ?? [];
     const attributes = states.find(({ name }) => name === node)?.transientAttributes ?? [];
     if (findInBlocks(attributes, 'standby') === undefined) return false;
     await client.attribute({ node, name: 'standby', value: null, lifetime: 'reboot' });

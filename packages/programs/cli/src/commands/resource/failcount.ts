@@ -1,4 +1,4 @@
-import { previewChange } from '@holdfast/admin';
+import { readState } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { formatScore, HoldfastError, type NameValue, type NodeState, parseScore } from '@holdfast/model';
 import { Args } from '@oclif/core';
@@ -31,7 +31,7 @@ export class ResourceFailcount extends HoldfastCommand {
     const wanted = action === 'set' ? parseFailCount(args.value) : '0';
     const client = this.client(flags);
     const reader = this.reader(flags);
-    const now = action === 'show' ? await reader.state() : (await previewChange(client))?.now;
+    const now = action === 'show' ? await reader.state() : await readState(client);
     const only = reader.staleness?.node;
     if (node === undefined) return this.#showAllNodes(action, id, now?.status.nodes ?? [], only);
     const state = now?.status.nodes.find((each) => each.name === node);

@@ -1,10 +1,4 @@
-import {
-  explainPlacement,
-  explainState,
-  explainWithoutLeader,
-  previewChange,
-  reportsOf,
-} from '@holdfast/admin';
+import { explainPlacement, explainState, explainWithoutLeader, readState, reportsOf } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { formatExplanation, type ResourceExplanation } from '@holdfast/policy-engine';
@@ -49,11 +43,11 @@ export class ResourceWhy extends HoldfastCommand {
     const { lines, json } = await this.reader(flags).read<Explanation>(
       async (signal) => {
         const isDetailed = flags.scores || this.jsonEnabled();
-        const preview = isDetailed ? undefined : await previewChange(client, undefined, { signal });
-        if (preview === undefined) return explainLastTransition(client, status, id, signal);
+        const now = isDetailed ? undefined : await readState(client, { signal });
+        if (now === undefined) return explainLastTransition(client, status, id, signal);
         // The first status may be from before an election that the preview has waited for.
         const current = await client.status();
-        return { lines: explainPlacement({ id, status: current, now: preview.now }), json: undefined };
+        return { lines: explainPlacement({ id, status: current, now }), json: undefined };
       },
       async () => {
         const lines = explainWithoutLeader(await client.status(), id);
