@@ -14,7 +14,15 @@ import { PACKAGES, PURE_PACKAGES } from './packages.mjs';
 export const TIERS = ['quick', 'system', 'soak', 'kernel'];
 
 /** The fresh seeds of each campaign. A seed of the first two takes much longer than one of the others. */
-export const SEEDS = { faults: 100, operator: 400, failovers: 500, silences: 500, outages: 500, stacks: 500 };
+export const SEEDS = {
+  faults: 100,
+  operator: 400,
+  failovers: 500,
+  silences: 500,
+  outages: 500,
+  stacks: 500,
+  previews: 100,
+};
 
 /** @type {(...folders: string[]) => Phase['takes']} */
 const isIn =

@@ -2,10 +2,12 @@ import {
   drawFeatures,
   runOutages,
   runPlainFailures,
+  runPreviews,
   runSeed,
   runSilences,
   type SeedResult,
 } from '@holdfast/simulator';
+import { computePreview } from '@holdfast/what-if';
 import { computePolicy } from './compute-policy.ts';
 import { operatorSeed } from './operator-seed.ts';
 import { stackSeed } from './stack-seed.ts';
@@ -18,6 +20,7 @@ export const CAMPAIGNS = {
   silences: (seed, traceLines) => runSilences({ seed, traceLines, computePolicy }),
   outages: (seed, traceLines) => runOutages({ seed, traceLines, computePolicy }),
   stacks: stackSeed,
+  previews: (seed, traceLines) => runPreviews({ seed, traceLines, computePolicy, computePreview }),
 } satisfies Record<string, (seed: number, traceLines: number) => SeedResult>;
 
 export type Campaign = keyof typeof CAMPAIGNS;

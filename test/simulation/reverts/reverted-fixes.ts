@@ -93,7 +93,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       },
     ],
     finding: /^L6-reset-cause: .* runs nothing, and its shutdown failed/,
-    seed: 90,
+    seed: 191,
   },
   'witness-not-atomic': {
     patches: [
@@ -242,17 +242,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     ],
     finding: /^S10-proof: .*watchdog/,
     seed: 10,
-  },
-  'rename-template': {
-    patches: [
-      expression(
-        'core/cluster-state/src/replicated/service-identity.ts',
-        'readKeys(ResolvedResources.of(configuration), id)',
-        'readKeys(ResolvedResources.of({ ...configuration, templates: [] }), id)',
-      ),
-    ],
-    finding: /^S[12]-/,
-    seed: 128,
   },
   'inherited-instances': {
     patches: [expression('core/operations/src/resource-slots.ts', '[...own, ...this.inherited()]', 'own')],

@@ -21,6 +21,17 @@ export const SCRIPTED_FIXES: Readonly<Record<string, ScriptedFix>> = {
     file: 'core/node/test/authority/two-nodes-leave.test.ts',
     test: 'the status does not suggest a forced recovery that a reachable peer would prevent',
   },
+  'rename-template': {
+    patches: [
+      expression(
+        'core/cluster-state/src/replicated/service-identity.ts',
+        'readKeys(ResolvedResources.of(configuration), id)',
+        'readKeys(ResolvedResources.of({ ...configuration, templates: [] }), id)',
+      ),
+    ],
+    file: 'core/cluster-state/test/replicated/possibly-active.test.ts',
+    test: 'blocks a successor with a template until it has stopped',
+  },
   'maintenance-tie': {
     patches: [expression('core/node/src/authority/autonomy.ts', '!this.isFencingSuspended', 'true')],
     file: 'core/node/test/authority/rule-21-maintenance.test.ts',

@@ -20,7 +20,8 @@ export function whyUnsettled(
   { index = 0, resource }: SettledScope = {},
 ): string | undefined {
   const { transition, quorate, appliedIndex } = status;
-  if (!quorate || isUnheard(status) || !transition) return 'no current status is available from a leader';
+  if (!quorate || isUnheard(status)) return 'no current status is available from a leader';
+  if (!transition) return undefined;
   const { state, resources, index: covered = appliedIndex } = transition;
   if (state === 'computing' || covered < index) return 'the cluster has yet to compute a transition';
   if (resource !== undefined && resources)

@@ -1,7 +1,7 @@
 import { orInternalError, refusal } from '@holdfast/cluster-state';
 import type { ClientRequests, LocalRequestParts, NodeContext } from '@holdfast/node';
 import { declarer } from '@holdfast/node';
-import type { ActionOutcome } from '@holdfast/ports';
+import { type ActionOutcome, NEVER } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { claimProblem } from './claim-requests.ts';
 import { DlmViews } from './dlm-requests.ts';
@@ -9,12 +9,18 @@ import { type FailRequest, notRunning } from './fail-requests.ts';
 import { reachabilityProblem } from './fence-requests.ts';
 import { RequestForwarder } from './request-forwarder.ts';
 
+/** The request has taken effect, so its response does not wait long for a leader that is slow. Milliseconds. */
+const REPORT_MS = 1000;
+
 /** Handles requests from local clients: serves those that concern only this node and forwards the rest. */
 export class LocalRequests implements ClientRequests {
   readonly #context: NodeContext;
   readonly #parts: LocalRequestParts;
   readonly #forwarder: RequestForwarder;
   readonly #dlmViews: DlmViews;
+  /** The operators' requests that have changed this node. A wait that follows one asks the leader, which must know. */
+  #unreported: { readonly requestId: number; readonly response: ApiResponse; readonly untilMs: number }[] =
+    [];
 
   constructor(context: NodeContext, parts: LocalRequestParts) {
     this.#context = context;
@@ -26,7 +32,11 @@ export class LocalRequests implements ClientRequests {
   accept(requestId: number, request: ApiRequest): void {
     if (request.kind === 'fence' && this.#parts.tieBreak.fenceOnRequest(requestId, request)) return;
     const response = this.#handleLocally(request);
-    if (response) this.#context.outbox.emit({ kind: 'answer', requestId, response });
+    const awaitsReport =
+      request.by !== undefined && (request.kind === 'attribute' || request.kind === 'fail');
+    if (response?.ok && awaitsReport)
+      this.#unreported.push({ requestId, response, untilMs: this.#context.nowMs + REPORT_MS });
+    else if (response) this.#context.outbox.emit({ kind: 'answer', requestId, response });
     else if (request.kind === 'dlmView') this.#dlmViews.accept(requestId, request.after);
     else if (request.kind === 'resourceAction') this.#runAction(requestId, request);
     else this.#forwarder.accept(requestId, request);
@@ -44,10 +54,20 @@ export class LocalRequests implements ClientRequests {
   advance(): void {
     this.#forwarder.advance();
     this.#dlmViews.advance();
+    if (this.#unreported.length === 0) return;
+    const { outbox, replica, nowMs } = this.#context;
+    const isOver = this.#parts.member.isReported || replica.consensus.leader === undefined;
+    const due = this.#unreported.filter(({ untilMs }) => isOver || nowMs >= untilMs);
+    this.#unreported = this.#unreported.slice(due.length);
+    for (const { requestId, response } of due) outbox.emit({ kind: 'answer', requestId, response });
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.#forwarder.nextDeadlineMs(), this.#dlmViews.nextDeadlineMs());
+    return Math.min(
+      this.#forwarder.nextDeadlineMs(),
+      this.#dlmViews.nextDeadlineMs(),
+      this.#unreported[0]?.untilMs ?? NEVER,
+    );
   }
 
   #handleLocally(request: ApiRequest): ApiResponse | undefined {

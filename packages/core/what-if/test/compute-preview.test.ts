@@ -39,6 +39,17 @@ test('previews the move and the deletion of a resource', () => {
   expect(previewChange([WEB, AT('n1')], [WEB, AT('n1')])).toEqual([]);
 });
 
+test('says why the second member of a stopped group does not start when it is asked to', () => {
+  const group = (meta: string) => [
+    'primitive ip ocf:pacemaker:Dummy',
+    `primitive web ocf:pacemaker:Dummy ${meta}`,
+    'group site ip web meta target-role=Stopped',
+  ];
+  expect(previewChange(group(''), group('meta target-role=Started'))).toEqual([
+    'web does not start on any node: must run with the other members of its group',
+  ]);
+});
+
 test('previews a deleted resource that stays in the configuration until it has stopped', () => {
   const now = running(WEB, AT('n1'));
   const [web, ...others] = now.configuration.resources.toSorted((one) => (one.id === 'web' ? -1 : 1));

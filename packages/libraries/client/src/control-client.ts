@@ -165,7 +165,7 @@ export class ControlClient {
     const query = { check };
     // An in-process handler has no message size limit, so the change is not split.
     const parts = this.#localHandler ? undefined : partsOf(change);
-    if (!parts) return this.#call('change', { ...rest, change, origin }, options, query);
+    if (!parts) return this.#call('change', { change, ...rest, origin }, options, query);
     const staged = crypto.randomUUID();
     for (const [part, operations] of parts.entries())
       await this.#stage(

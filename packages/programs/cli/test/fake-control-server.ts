@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { checkChange } from '@holdfast/admin';
 import type {
   AgentDescription,
   AgentsReport,
@@ -13,6 +14,7 @@ import type {
   ResourceReport,
   StatusReport,
 } from '@holdfast/client';
+import { ControlClient } from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
 import {
   applyChange,
@@ -20,11 +22,16 @@ import {
   changeFromJson,
   EMPTY_REVISIONED_CONFIGURATION,
   HoldfastError,
+  isDeletionProtected,
   type Resource,
   type RevisionedConfiguration,
   type Rule,
   revisionedConfigurationToJson,
 } from '@holdfast/model';
+import type { ChangeOptions, CheckLevel } from '@holdfast/protocol';
+import { COST_KINDS } from '@holdfast/replication';
+
+type ChangeBody = ChangeOptions & { readonly change: unknown };
 
 const VIP: AgentDescription = {
   agent: 'ocf:acme:vip',
@@ -95,21 +102,26 @@ export class FakeControlServer {
     }
     const body = await readJson(request);
     try {
-      sendJson(response, { ok: true, value: this.#value(request.method ?? '', path, body) });
+      sendJson(response, { ok: true, value: await this.#value(`${request.method} ${path}`, body) });
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
       sendJson(response, { ok: false, error: error.toJSON() });
     }
   }
 
-  #value(method: string, path: string, body: unknown): unknown {
+  #value(route: string, body: unknown): unknown {
+    const [method, url = ''] = route.split(' ');
+    const { pathname: path, searchParams } = new URL(url, 'http://daemon');
     if (path === '/v1/status') return this.status();
     if (path === '/v1/dashboard/authority') return this.dashboardCa;
     if (path === '/v1/daemon') return { name: 'n1', reach: this.reach };
     if (path === '/v1/configuration' && method === 'GET') return revisionedConfigurationToJson(this.state);
-    if (path === '/v1/configuration') return this.#change(body as { change: unknown; dryRun?: boolean });
+    if (path === '/v1/configuration')
+      return this.#change(body as ChangeBody, (searchParams.get('check') ?? 'all') as CheckLevel);
     if (path === '/v1/agents') return this.#agents(body as AgentsRequest);
     if (path === '/v1/preview' && this.information) return { now: this.information, after: null };
+    if (path === '/v1/preview')
+      throw new HoldfastError('ACCESS_DENIED', { user: 'test', problem: 'preview' });
     if (path === '/v1/state' && this.information) return { information: this.information, isCurrent: true };
     if (path === '/v1/witness-store') {
       this.requests.push({ path, body });
@@ -120,7 +132,7 @@ export class FakeControlServer {
     if (path === '/v1/history') return this.history;
     if (path === '/v1/history/version' && this.version)
       return { ...this.version, base: revisionedConfigurationToJson(this.version.base) };
-    this.requests.push({ path, body });
+    this.requests.push({ path: url, body });
     return this.response;
   }
 
@@ -131,13 +143,18 @@ export class FakeControlServer {
     return { node: 'n1', missing, descriptions: [VIP], unheard: [] };
   }
 
-  #change(body: { change: unknown; dryRun?: boolean }): unknown {
+  async #change(body: ChangeBody, level: CheckLevel): Promise<unknown> {
+    const source = new ControlClient({ answer: async (route, asked) => this.#value(route, asked) });
+    const options = { level, accept: COST_KINDS, wantsPlan: body.dryRun === true, showsEffects: true };
+    const verdict = await checkChange(source, this.state.configuration, body.change, options);
+    if (verdict.deletes && !body.allowDeletion && isDeletionProtected(this.state.configuration))
+      throw new HoldfastError('CONFIG_PROTECTED', { problem: verdict.deletes });
     this.beforeChange?.();
     const next = applyChange(this.state, changeFromJson(body.change));
     if (next instanceof HoldfastError) throw next;
     if (!body.dryRun) this.state = next;
     for (const watcher of this.#watchers) watcher.write(this.#event());
-    return { revision: next.counter };
+    return { revision: next.counter, ...verdict };
   }
 
   #event(): string {
@@ -160,7 +177,7 @@ export class FakeControlServer {
       resources: this.state.configuration.resources.map((each) => this.#report(each)),
       fencing: { configured: false, unsafe: false, pending: [], history: [] },
       failures: [],
-      transition: null,
+      transition: { id: '1.1', state: 'idle', pending: 0, done: 0, index: 1, resources: [] },
       warnings: [],
       ...(this.forecast ? { forecast: this.forecast } : {}),
     });

@@ -10,6 +10,7 @@ export { configuredWith, drawSiteDesign, type SiteDesign } from './operator/site
 export { spellConfiguration } from './operator/spelling.ts';
 export { runOutages } from './outages.ts';
 export { runPlainFailures } from './plain-failures.ts';
+export { runPreviews } from './previews.ts';
 export { runSeed, type SeedOptions, type SeedResult } from './run-seed.ts';
 export { Scenario } from './scenario.ts';
 export { runSilences } from './silences.ts';

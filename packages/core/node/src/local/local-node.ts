@@ -272,6 +272,11 @@ export class LocalNode implements MemberFacts {
     this.#reporter.acknowledged(term, sequence);
   }
 
+  /** Whether a leader has acknowledged the present state of this node. */
+  get isReported(): boolean {
+    return this.#reporter.isUpToDate;
+  }
+
   agentResult(result: AgentResult): void {
     this.operations.result(result, this.#context.nowMs, this.#context.wallMs);
   }

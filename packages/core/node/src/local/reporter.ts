@@ -73,11 +73,7 @@ export class Reporter {
     if (this.#leader === undefined) return undefined;
     if (this.#outstanding) {
       if (!timers.hasPassed('report', this.#repeatAtMs)) return undefined;
-    } else if (
-      this.#full ||
-      !this.#operations.changes.empty ||
-      this.#attributesSent !== this.#operations.attributes.version
-    ) {
+    } else if (this.#hasNews) {
       this.#outstanding = this.#make(basis);
       this.#unacknowledgedSinceMs ??= nowMs;
     } else {
@@ -85,6 +81,16 @@ export class Reporter {
     }
     this.#repeatAtMs = timers.after('report', this.#repeatMs);
     return this.#outstanding;
+  }
+
+  /** Whether the leader has acknowledged all that there is to report. */
+  get isUpToDate(): boolean {
+    return !this.#outstanding && !this.#hasNews;
+  }
+
+  get #hasNews(): boolean {
+    const { changes, attributes } = this.#operations;
+    return this.#full || !changes.empty || this.#attributesSent !== attributes.version;
   }
 
   /** Since when a report has been unacknowledged; undefined if none is. */

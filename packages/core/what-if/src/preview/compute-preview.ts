@@ -48,8 +48,14 @@ export function computePreview(now: ClusterInformation, after: ClusterInformatio
   const removed = removedPrimitives(after.configuration.resources);
   const whyNot: WhyNot = (subject, active) =>
     removed.has(subject) ? { reason: REMOVED } : whyInactive(subject, then.last, active);
-  for (const name of new Set([...baseline.active.keys(), ...then.active.keys()]))
-    steps.push(...(followers.get(name) ?? stepsOf(name, baseline, then, whyNot)));
+  const enabled = disabledIn(baseline).difference(disabledIn(then));
+  for (const subject of new Set([...baseline.active.keys(), ...then.active.keys()])) {
+    const isRequested = !baseline.active.has(subject) || (enabled.has(subject) && !removed.has(subject));
+    const own = followers.get(subject) ?? stepsOf(subject, baseline, then, whyNot);
+    if (own.length === 0 && isRequested && then.active.get(subject)?.nodes.length === 0)
+      steps.push({ kind: 'no-place', subject, ...whyNot(subject, []), hurts: false });
+    steps.push(...own);
+  }
   return { steps: steps.sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind)) };
 }
 
@@ -77,6 +83,19 @@ function startsAfterPromotion(
       .filter((name) => isIdle(baseline, name) && isIdle(then, name) && !isIdle(later, name))
       .map((subject) => [subject, [{ kind: 'start', subject, reason, hurts: false }]]),
   );
+}
+
+/** Returns the resources that `target-role` keeps stopped. */
+function disabledIn({ last }: Settled): Set<string> {
+  return new Set(
+    last.explanation.flatMap(({ resource, nodes }) =>
+      nodes.some(isDisabledOn) ? resourceIdOf(resource) : [],
+    ),
+  );
+}
+
+function isDisabledOn({ contributions }: NodeExplanation): boolean {
+  return contributions.some(({ source, score }) => source === 'target-role' && score <= -INFINITY_SCORE);
 }
 
 function fencings(baseline: Settled, then: Settled): PreviewStep[] {
@@ -124,8 +143,6 @@ function stepsOf(subject: string, baseline: Settled, then: Settled, whyNot: WhyN
     }
   }
   for (const to of taken) steps.push({ kind: 'start', subject, to, hurts: false });
-  if (before.nodes.length === 0 && after.nodes.length === 0 && !baseline.active.has(subject))
-    steps.push({ kind: 'no-place', subject, ...whyNot(subject, []), hurts: false });
   const stayed = after.nodes.filter((node) => before.nodes.includes(node));
   return [
     ...steps,
@@ -221,10 +238,10 @@ function reasonOf(
   const [first] = reasons;
   if (first === undefined) return {};
   const targetRoleReason = nodes.find(
-    ({ node, chosen, contributions }) =>
-      !chosen &&
-      contributions.some(({ source, score }) => source === 'target-role' && score <= -INFINITY_SCORE) &&
-      state.nodes.some((each) => each.name === node && nodeProblem(each) === undefined),
+    (each) =>
+      !each.chosen &&
+      isDisabledOn(each) &&
+      state.nodes.some((node) => node.name === each.node && nodeProblem(node) === undefined),
   )?.whyNot;
   if (targetRoleReason !== undefined || (reasons.length === 1 && !namesNodes))
     return { reason: targetRoleReason ?? first };

@@ -6,7 +6,9 @@ import {
   changeToJson,
   DELETION_PROTECTION,
   diffConfigurations,
+  entitiesOf,
   entityId,
+  entityKey,
   HoldfastError,
   isDeletionProtected,
   listFindings,
@@ -156,6 +158,7 @@ async function commitChecked(
       const edited = withRecordsRenamed(before, named.configuration);
       const current = withoutExpiredTimers(before, edited, nowMs);
       const after = withProtectionOf(before, current);
+      refuseRepeatedIds(after);
       notes = [
         ...draft.notes,
         ...named.notes,
@@ -172,6 +175,17 @@ async function commitChecked(
   );
   const changed = operations.length > 0;
   return { operations, notes, changed, applied: changed && !options.dryRun, ...findings };
+}
+
+/** A change cannot express two objects with one id, so the daemon would see only the second. */
+function refuseRepeatedIds(configuration: Configuration): void {
+  const seen = new Set<string>();
+  for (const each of entitiesOf(configuration)) {
+    const [entity, id] = [entityKey(each), entityId(each)];
+    if (seen.has(entity))
+      throw listFindings('CONFIG_INVALID', [{ id, entity, problem: `the id ${id} is used twice` }]);
+    seen.add(entity);
+  }
 }
 
 const PROTECTION_KEPT = `${DELETION_PROTECTION} stays on until it is set to false`;

@@ -1,4 +1,3 @@
-import { ControlClient } from '@holdfast/client';
 import { ConfigurationDraft, setInBlocks, setNodeAttribute } from '@holdfast/formats';
 import {
   type AttributeBlock,
@@ -11,7 +10,7 @@ import {
 } from '@holdfast/model';
 import type { ChangeAnswer, CheckLevel } from '@holdfast/protocol';
 import { COST_KINDS } from '@holdfast/replication';
-import { checkChange } from '../check/check-change.ts';
+import { type CheckSource, checkChange } from '../check/check-change.ts';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import { CibFile } from './cib-file.ts';
 
@@ -27,8 +26,14 @@ const CLUSTER_ONLY_REQUESTS: Readonly<Record<string, string>> = {
 /**
  * Serves a control request from a CIB file, so that commands can read and change the file like a cluster. Requests that
  * act on running resources fail with NEEDS_CLUSTER.
+ * @param source the client of this file, through which the check of a change reads
  */
-export async function answerFromFile(path: string, route: string, body: unknown): Promise<unknown> {
+export async function answerFromFile(
+  path: string,
+  route: string,
+  body: unknown,
+  source: CheckSource,
+): Promise<unknown> {
   const file = new CibFile(path);
   const [, name = '', query = ''] = /^\S+ \/v1\/([^?]*)\??(.*)$/.exec(route) ?? [];
   switch (`${route.split(' ')[0]} ${name}`) {
@@ -36,6 +41,7 @@ export async function answerFromFile(path: string, route: string, body: unknown)
       return revisionedConfigurationToJson(file.read().state);
     case 'POST configuration':
       return change(
+        source,
         file,
         body as ChangeBody,
         (new URLSearchParams(query).get('check') ?? 'all') as CheckLevel,
@@ -67,11 +73,11 @@ interface ChangeBody {
 }
 
 async function change(
+  source: CheckSource,
   file: CibFile,
   { change, dryRun = false }: ChangeBody,
   level: CheckLevel,
 ): Promise<ChangeAnswer> {
-  const source = new ControlClient({ answer: (route, body) => answerFromFile(file.path, route, body) });
   const options = { level, accept: COST_KINDS, wantsPlan: dryRun, showsEffects: dryRun };
   const verdict = await checkChange(source, file.read().state.configuration, change, options);
   const { information, state } = file.read();

@@ -33,7 +33,7 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
     // A clone counts as running before the transition has started the instance of a node that has just returned.
     isMet: (status) => assess(status).isWell && isSettled(status),
     problem: (status) => {
-      if (status && assess(status).isWell) return whyUnsettled(status) ?? 'a transition is in progress';
+      if (status && assess(status).isWell) return 'a transition is in progress';
       const first = status && assess(status).problems.find(({ level }) => level !== 'note');
       if (first) return stripSentenceEnd(sentenceOf(first));
       return status ? 'not all resources are running yet' : 'no status was received';

@@ -9,9 +9,14 @@ export function createClient(
   options: Pick<ControlClientOptions, 'timeoutMs' | 'origin' | 'awaitElection'> = {},
 ): ControlClient {
   const file = cibFileOf(to);
-  if (file !== undefined)
-    return new ControlClient({ ...options, socketPath: file, answer: fileRequestHandler(file) });
-  return connectDaemon(to.socket, options);
+  if (file === undefined) return connectDaemon(to.socket, options);
+  const answer = async (route: string, body: unknown): Promise<unknown> => {
+    // The code that parses files is loaded on demand.
+    const { answerFromFile } = await import('@holdfast/admin/answer-from-file');
+    return answerFromFile(file, route, body, client);
+  };
+  const client = new ControlClient({ ...options, socketPath: file, answer });
+  return client;
 }
 
 /** Returns a client of the daemon at `socket`, or of the default one. */
@@ -24,12 +29,4 @@ export function connectDaemon(
   const socketPath = resolveSocket(socket, process.env, process.cwd());
   awaitStart(socketPath);
   return new ControlClient({ ...options, socketPath, token });
-}
-
-/** Returns a request handler backed by a CIB file. The code that parses files is loaded on demand. */
-function fileRequestHandler(file: string): NonNullable<ControlClientOptions['answer']> {
-  return async (route, body) => {
-    const { answerFromFile } = await import('@holdfast/admin/answer-from-file');
-    return answerFromFile(file, route, body);
-  };
 }

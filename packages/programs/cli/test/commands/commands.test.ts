@@ -289,7 +289,7 @@ test('parameters that contradict the agent metadata are rejected, or cause a war
   expect([refused.code, refused.err]).toEqual([
     78,
     expect.stringContaining(
-      'web: address: no such parameter, did you mean ip?; web: parameter ip is required',
+      'web: address: no such parameter, did you mean ip? web: parameter ip is required',
     ),
   ]);
   expect(configured()).toBe('');

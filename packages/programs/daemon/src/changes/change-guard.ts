@@ -25,6 +25,7 @@ import { TaskThread } from '../threads/task-thread.ts';
 /** A node that hangs must not hold up the command that moves the primary away from it. Milliseconds. */
 const ANSWER_MS = 3000;
 const MAX_ATTEMPTS = 3;
+const OPERATION = 'the check of the change';
 
 /** The parts of a node that a `ChangeGuard` uses. */
 export interface ChangeGuardHost {
@@ -66,7 +67,7 @@ export class ChangeGuard {
     this.#thread = new TaskThread({
       entry: host.checkWorker,
       name: 'check',
-      operation: 'the check of the change',
+      operation: OPERATION,
       timeoutMs: 60_000,
       concurrency: 8,
     });
@@ -86,10 +87,14 @@ export class ChangeGuard {
         if (error instanceof HoldfastError) return error;
         throw error;
       });
-      if (verdict instanceof HoldfastError) return errorResponse(verdict);
+      // An operator must be able to repair a configuration that the check cannot cope with.
+      const isForced = options.level === 'warn' && !mayCost;
+      const hasFailed = verdict instanceof HoldfastError;
+      if (hasFailed && !(isForced && verdict.details.operation === OPERATION)) return errorResponse(verdict);
+      const added = hasFailed ? { warnings: [`forced: ${verdict.message}`] } : verdict;
       const response = await send(request);
       return response.ok && isChange
-        ? { ok: true, value: { ...(response.value as object), ...verdict } }
+        ? { ok: true, value: { ...(response.value as object), ...added } }
         : response;
     };
     if (!mayCost || (isChange && request.dryRun)) return checkAndSend();

@@ -69,7 +69,10 @@ test('exceptions in all side features at once leave the node running, and are re
   const { client, fatal } = await startCluster();
   const pairs = [{ id: 'delay', name: 'incident-delay', value: '0s' }];
   const value = { id: 'options', rules: [], pairs };
-  await client.change({ change: { operations: [{ kind: 'put', entity: { kind: 'options', value } }] } });
+  await client.change({
+    check: 'none',
+    change: { operations: [{ kind: 'put', entity: { kind: 'options', value } }] },
+  });
   await vi.waitFor(async () => {
     const status = await client.status();
     const failed = warningsOf(status).flatMap(({ code, cause }) => (code === 'PART_FAILED' ? [cause] : []));
