@@ -7,7 +7,7 @@ import {
   unconfirmedNodes,
   witnessHasVeto,
 } from '@holdfast/cluster-state';
-import { findVoter } from '@holdfast/consensus';
+import { findVoter, isMajority } from '@holdfast/consensus';
 import type { TransitionSchedule } from '@holdfast/planning';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
@@ -141,7 +141,9 @@ export class Departures {
     if (findVoter(members, member) === undefined || witnessHasVeto(rest)) return false;
     const refused = replica.proposeMembershipChange({ type: 'demote', member, details: 'leave' }, nowMs);
     timers.after('release of a node', timing.heartbeatMs);
-    return refused?.reason !== 'no-majority-after';
+    // A leader that has just taken over has yet to hear from some of the voters.
+    const isHere = (name: string) => name === replica.consensus.self || isPresent(this.#context, name);
+    return refused?.reason !== 'no-majority-after' || isMajority(rest, isHere);
   }
 
   /** Returns true if a lost node may still run resources, and its fencing can be expected to succeed in time. */

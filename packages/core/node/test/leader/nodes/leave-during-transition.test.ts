@@ -20,3 +20,18 @@ test.each(POLICY_DURATIONS_MS)('no transition waits for a node that has left (po
   expect(events).toContain('member-left');
   expect(events.filter((event) => event.startsWith('transition')).at(-1)).toBe('transition-ended');
 });
+
+test('a leaving leader loses its vote although the third voter is slow to answer its successor', () => {
+  const world = new InMemoryWorld();
+  bootCluster(world, ['n1', 'n2', 'n3']);
+  const leaver = world.host(world.leader()?.name ?? '');
+  const third = ['n1', 'n2', 'n3'].findLast((name) => name !== leaver.name);
+  const untilMs = world.nowMs + 300;
+  world.decode = ({ name }, envelope) => {
+    const isLate = name === third && world.nowMs < untilMs;
+    return { ...envelope, parts: envelope.parts.filter(({ kind }) => kind !== 'consensus' || !isLate) };
+  };
+  world.feed(leaver, { kind: 'shutdown', timeoutMs: 30_000 });
+  world.run(3000);
+  expect(world.leader()?.node?.inspect().voters).toHaveLength(2);
+});
