@@ -45,7 +45,7 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
     turn.current += 1;
     setStep(next);
   };
-  const submit = async (kind: 'forecast' | 'deed', action: OperatorAction) => {
+  const submit = async (kind: 'forecast' | 'action', action: OperatorAction) => {
     const isForecast = kind === 'forecast';
     let progress: readonly string[] = [];
     const onLine = (line: string) => {
@@ -103,7 +103,7 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
         />
       )}
       <div aria-live="polite">
-        <Outcome step={step} onDo={(action) => void submit('deed', action)} />
+        <Outcome step={step} onDo={(action) => void submit('action', action)} />
       </div>
     </>
   );

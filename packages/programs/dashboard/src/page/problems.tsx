@@ -83,7 +83,7 @@ export function ProblemLine({
   readonly problem: ProblemView | IncidentView;
   readonly isInPanel?: boolean;
 }) {
-  const { level, text, sinceMs, atMs, cause, condition, help: command, deed: action } = problem;
+  const { level, text, sinceMs, atMs, cause, condition, help: command, action } = problem;
   const timeMs = sinceMs ?? atMs;
   return (
     <li class={level}>

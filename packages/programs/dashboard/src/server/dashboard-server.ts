@@ -116,7 +116,7 @@ export class DashboardServer {
         return respond((connection, body) =>
           this.#run(connection, actionArguments(parseAction(body)), ['--dry-run']),
         );
-      case 'POST /api/deed':
+      case 'POST /api/action':
         return respond((connection, body) => this.#run(connection, actionArguments(parseAction(body))));
       case 'POST /api/procedure':
         return this.#withUser(request, response, async (dashboardUser) => {

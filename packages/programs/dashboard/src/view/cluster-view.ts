@@ -46,7 +46,7 @@ export interface ProblemView {
   /** A suggested command that addresses the problem. */
   readonly help?: string;
   /** The dashboard action equivalent to `help`, if there is one. */
-  readonly deed?: OperatorAction;
+  readonly action?: OperatorAction;
   /** The URL of the runbook on this server; absent if there is none. */
   readonly runbook?: string;
   /** Set if an incident or `FencingView.failures` already reports this problem. */

@@ -2,7 +2,7 @@
 export type PostedPath =
   | 'session'
   | 'forecast'
-  | 'deed'
+  | 'action'
   | 'procedure'
   | 'acknowledge'
   | 'database/details'

@@ -87,14 +87,14 @@ function viewHelp(help = '', remedy: Remedy | undefined): Pick<ProblemView, 'con
  * A remedy with a precondition gets no button, because the operator must check something first. The confirmation of a
  * lost node is the exception: its form asks for that check.
  */
-function viewAction(remedy: Remedy | undefined, status: StatusReport): Pick<ProblemView, 'deed'> {
+function viewAction(remedy: Remedy | undefined, status: StatusReport): Pick<ProblemView, 'action'> {
   const action = remedy && actionForArguments(remedy.arguments);
   // An incident keeps its remedy for a while after the node has been fenced, and when the quorum is lost.
   const isOffered =
     action?.kind === 'confirm'
       ? status.nodes.some((node) => node.name === action.name && awaitsConfirmation(node, status))
       : remedy?.precondition === undefined;
-  return isOffered && action ? { deed: action } : {};
+  return isOffered && action ? { action } : {};
 }
 
 /** Returns whether the status suggests `node confirm` for a node. Without quorum, only a tie of two can be ended so. */

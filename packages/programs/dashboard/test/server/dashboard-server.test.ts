@@ -81,7 +81,7 @@ describe('a request to the dashboard whose body is still to come', () => {
     return code;
   }
 
-  it.each(['session', 'forecast', 'deed', 'resource/why', 'resource/details', 'configuration/open'])(
+  it.each(['session', 'forecast', 'action', 'resource/why', 'resource/details', 'configuration/open'])(
     'is refused by /api/%s if it is too large',
     async (path) => expect(await refusalOf(`/api/${path}`, 100_000)).toBe('REQUEST_TOO_LARGE'),
   );
@@ -106,11 +106,11 @@ describe('the dashboard server', () => {
     const key = await signedIn();
     const action = { about: 'resource', kind: 'stop', name: 'web' };
     const foreign = { ...key, origin: 'https://evil.example' };
-    expect((await send('POST /api/deed', foreign, action)).status).toBe(403);
-    expect((await send('POST /api/deed', { ...key, 'sec-fetch-site': 'cross-site' }, action)).status).toBe(
+    expect((await send('POST /api/action', foreign, action)).status).toBe(403);
+    expect((await send('POST /api/action', { ...key, 'sec-fetch-site': 'cross-site' }, action)).status).toBe(
       403,
     );
-    expect((await send('POST /api/deed', {}, action)).status).toBe(401);
+    expect((await send('POST /api/action', {}, action)).status).toBe(401);
   });
 
   it('runs the command line that the dashboard shows, with --dry-run for a preview', async () => {
@@ -123,7 +123,7 @@ describe('the dashboard server', () => {
       lines: ["resource move it's n2 --dry-run"],
       complaints: [],
     });
-    expect(JSON.parse((await send('POST /api/deed', key, action)).text).lines).toEqual([
+    expect(JSON.parse((await send('POST /api/action', key, action)).text).lines).toEqual([
       "resource move it's n2",
     ]);
   });
@@ -157,7 +157,7 @@ describe('the dashboard server', () => {
     { about: 'resource', kind: 'move', name: 'web', to: '-f' },
     null,
   ])('rejects an invalid action: %j', async (action) => {
-    expect((await send('POST /api/deed', await signedIn(), action)).status).toBe(400);
+    expect((await send('POST /api/action', await signedIn(), action)).status).toBe(400);
   });
 
   it.each([
@@ -184,6 +184,6 @@ describe('the dashboard server', () => {
     expect(statuses.slice(0, 3)).toEqual([401, 401, 401]);
     expect(statuses.at(-1)).toBe(429);
     expect((await send('GET /api/nothing', key)).status).toBe(404);
-    expect((await send('POST /api/deed', key, { about: 'nothing' })).status).toBe(400);
+    expect((await send('POST /api/action', key, { about: 'nothing' })).status).toBe(400);
   });
 });

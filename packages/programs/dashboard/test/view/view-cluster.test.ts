@@ -32,7 +32,7 @@ describe('the cluster view of the dashboard', () => {
     expect(viewCluster(status).problems[0]).toMatchObject({
       level: 'critical',
       help: 'holdfast resource cleanup web',
-      deed: { about: 'resource', kind: 'cleanup', name: 'web' },
+      action: { about: 'resource', kind: 'cleanup', name: 'web' },
     });
   });
 
