@@ -30,8 +30,10 @@ export async function bundleDashboard() {
       platform: 'browser',
       format: 'esm',
       target: 'es2023',
-      jsx: 'automatic',
-      jsxImportSource: 'preact',
+      charset: 'utf8',
+      // Calls of `h` are shorter than those of the automatic runtime, which the package's tsconfig.json would select.
+      tsconfigRaw: { compilerOptions: { jsx: 'react', jsxFactory: 'h', jsxFragmentFactory: 'Fragment' } },
+      inject: ['preact'],
     }),
     build({
       ...common,
