@@ -76,7 +76,7 @@ export interface ServerStatus extends Durability {
   readonly receiver: number;
   /** Replay lag in bytes, relative to the last known end of the primary's WAL. */
   readonly lag: string;
-  /** Age of the last replayed transaction, in milliseconds. */
+  /** Age of the last replayed transaction, in milliseconds. If none was replayed since the start, the uptime. */
   readonly ageMs: number;
   /** End of the replayed WAL, in bytes. */
   readonly replayed: string;
@@ -131,7 +131,8 @@ select json_build_object(
   'ordered', json_build_object(${Object.keys(HOT_STANDBY_LIMITS).map((name) => `'${name}', current_setting('${name}')::integer`)}),
   'receiver', coalesce((select pid from pg_stat_wal_receiver), 0),
   'lag', coalesce((select greatest(latest_end_lsn - pg_last_wal_replay_lsn(), 0) from pg_stat_wal_receiver), 0) || '',
-  'ageMs', coalesce(round(extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000), 0),
+  'ageMs', round(extract(epoch from clock_timestamp()
+    - coalesce(pg_last_xact_replay_timestamp(), pg_postmaster_start_time())) * 1000),
   'replayed', coalesce(pg_last_wal_replay_lsn(), '0/0') - '0/0'::pg_lsn || '',
   'replayWait', (select min(wait_event_type || ':' || wait_event) from pg_stat_activity where backend_type = 'startup'),
   'commitWaits', (select json_agg(json_build_object('xid', backend_xid::text, 'event', wait_event)) from pg_stat_activity

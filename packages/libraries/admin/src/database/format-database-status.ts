@@ -114,9 +114,10 @@ function votesText({ name, voters, majority, available }: ReplicaSetState): stri
 
 function rowOf(report: CopyReport, nowMs: number): InstanceRow {
   const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs } = report;
-  const delay = `${((lagMs ?? 0) / 1000).toFixed(1)} s behind`;
-  const delayAlone = lagMs !== undefined ? delay : '';
-  const behind = lag === undefined || report.applying ? delayAlone : `${amountText(lag, unit)}, ${delay}`;
+  const behind = [
+    lag === undefined || report.applying ? '' : amountText(lag, unit),
+    lagMs === undefined ? '' : `${(lagMs / 1000).toFixed(1)} s`,
+  ].filter((each) => each !== '');
   const notes = [
     upstream && role !== 'building' ? `replicating from ${upstream}` : '',
     role === 'building' && upstream ? `copying data from ${upstream}` : '',
@@ -131,7 +132,7 @@ function rowOf(report: CopyReport, nowMs: number): InstanceRow {
     node,
     role: report.replicaSet?.state ?? role,
     position: shown ? positionText(shown) : undefined,
-    behind,
+    behind: behind.length === 0 ? '' : `${behind.join(', ')} behind`,
     notes: notes.filter((each) => each !== '').join('; '),
     isPrimary: role === 'primary',
   };
