@@ -10,6 +10,7 @@ export { countServices, headlineOf, type ServiceCount } from './headline.ts';
 export { isCoveredBy } from './incidents/incident-coverage.ts';
 export { type IncidentDelays, IncidentDetector, type Moment } from './incidents/incident-detector.ts';
 export * from './incidents/incident-ledger.ts';
+export { recoveryOf } from './incidents/incident-recovery.ts';
 export { reportsWithoutLeader } from './incidents/leaderless-reporter.ts';
 export { listed } from './listed.ts';
 export { lossOf, lossSentence } from './loss-sentence.ts';

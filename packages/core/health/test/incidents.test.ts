@@ -1,7 +1,7 @@
 import { type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { node, resource, status } from '../../../libraries/admin/test/status-fixtures.ts';
-import { assess, IncidentDetector, IncidentLedger, parseLedger } from '../src/index.ts';
+import { assess, IncidentDetector, IncidentLedger, parseLedger, recoveryOf } from '../src/index.ts';
 
 const DELAYS = { outageMs: 10_000, warningMs: 60_000, maintenanceMs: 3_600_000 };
 const STOPPED = { role: 'Stopped', nodes: [], sinceMs: 0 } as const;
@@ -162,4 +162,28 @@ test('an offline node that holds DLM locks opens an incident, unless it awaits f
   expect(opened('offline')).toEqual(['NODE_DOWN', 'DLM_MEMBER_OFFLINE']);
   expect(opened('unclean')).toEqual(['FENCING_FAILED']);
   expect(opened('offline', [locks, statusWarning('NODE_DRAINING', 'n3 is drained.', about)])).toEqual([]);
+});
+
+test('an incident keeps its cause when only a consequence without a cause is left', () => {
+  const failures = [{ ...FAILURE, operation: 'monitor', exitReason: 'crashed' }];
+  const visitors = resource('visitors', { sinceMs: 0, failed: true });
+  const leader = new Leader().show(
+    { failures, resources: [resource('web', { sinceMs: 0, role: 'Stopping' }), visitors] },
+    15,
+  );
+  leader.show({ resources: [resource('web'), visitors] }, 3);
+  expect(leader.open).toMatchObject([
+    { summary: 'visitors has failed', cause: 'crashed (monitor failed on n1)' },
+  ]);
+});
+
+test('an open incident says that its resources are back only while the status shows it', () => {
+  const down = resource('web', { ...STOPPED, reason: 'no node' });
+  const [incident] = new Leader().show({ resources: [down, { ...down, id: 'ip' }] }, 15).open;
+  const recovery = (changes: Partial<StatusReport>) => recoveryOf(incident!, status(changes));
+  const resources = [resource('web'), resource('ip')];
+  expect(recovery({ resources })).toBe('web, ip are running again, and being watched');
+  expect(recovery({ resources, quorate: false })).toBeUndefined();
+  expect(recovery({ resources: [down, resource('ip')] })).toBeUndefined();
+  expect(recovery({ resources: [resource('web', { maintenance: true }), resource('ip')] })).toBeUndefined();
 });

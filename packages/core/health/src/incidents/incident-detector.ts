@@ -294,12 +294,15 @@ function withCurrentCause(entry: LedgerEntry, conditions: readonly Condition[]):
     incident.code === 'RESOURCE_DOWN' &&
     subjectsOf(conditions).resources.length < incident.resources.length &&
     problems.every(({ level }) => level === 'critical');
+  const explanation = explanationOf(conditions);
+  // A cleanup removes the record of a failure, which remains the cause until there is another.
+  if (explanation.cause === null && remedy?.arguments[1] === 'cleanup' && !isPartlyOver) return entry;
   const current = {
-    ...explanationOf(conditions),
+    ...explanation,
+    // The fencing of a node removes its failures too, and what is left of the incident may have no cause of its own.
+    cause: explanation.cause ?? incident.cause,
     summary: isPartlyOver ? summaryOf(conditions) : incident.summary,
   };
-  // A cleanup removes the record of a failure, which remains the cause until there is another.
-  if (current.cause === null && remedy?.arguments[1] === 'cleanup') return entry;
   if ((['summary', 'cause', 'help'] as const).every((field) => current[field] === incident[field]))
     return entry;
   return { ...entry, revision: (entry.revision ?? 0) + 1, incident: { ...incident, ...current } };

@@ -1,4 +1,5 @@
 import type { ControlClient, HistoryEvent, HistoryReport, Incident, StatusReport } from '@holdfast/client';
+import { recoveryOf } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
 import { clusterTimeMs } from '../configuration/timed-edit.ts';
 import { type Period, type PeriodFlags, readPeriod } from './read-time.ts';
@@ -9,6 +10,8 @@ import { type IncidentTimeline, timelineOf } from './stories/incident-timeline.t
 /** An incident and its state. `unrecorded`: the cluster no longer lists it, but the history lacks its end. */
 export interface PastIncident extends Incident {
   readonly state: 'open' | 'resolved' | 'unrecorded';
+  /** Says that the subjects of an open incident are back; absent if they are not. */
+  readonly recovery?: string;
 }
 
 /** The nodes that contributed to a history, and whether it is complete. */
@@ -22,6 +25,8 @@ export interface FetchedIncidents extends Coverage, Period {
 /** Everything that the history has about one incident. */
 export interface PostMortem extends Coverage, IncidentTimeline {
   readonly incident: PastIncident;
+  /** The summary and the cause with which the incident was opened; absent if they have not changed. */
+  readonly opening?: Pick<Incident, 'summary' | 'cause'>;
   /** Until now for an open incident; null if the end was not recorded. */
   readonly durationMs: number | null;
   readonly downtime: readonly Downtime[];
@@ -79,7 +84,15 @@ export async function fetchPostMortem(client: ControlClient, id: string): Promis
     outageTestOf(events, incident),
   );
   const durationMs = incident.state === 'unrecorded' ? null : Math.max(0, resolvedMs - sinceMs);
-  return { incident, durationMs, downtime, ...timelineOf(events, incident), ...coverage };
+  const opening = openingOf(incident, named.events);
+  return { incident, ...opening, durationMs, downtime, ...timelineOf(events, incident), ...coverage };
+}
+
+/** An incident follows its problem, so that in the end it may describe only a consequence of the first fault. */
+function openingOf(incident: Incident, events: readonly HistoryEvent[]): Pick<PostMortem, 'opening'> {
+  const opened = incidentsIn(events.filter(({ event }) => event === 'incident-opened'));
+  const { summary, cause } = opened.find(({ id }) => id === incident.id) ?? incident;
+  return summary === incident.summary && cause === incident.cause ? {} : { opening: { summary, cause } };
 }
 
 /** Returns the status, or undefined if the node has none. The history does not depend on it. */
@@ -107,5 +120,7 @@ function withState(incident: Incident, status: StatusReport | undefined): PastIn
   if (incident.resolvedMs !== undefined) return { ...incident, state: 'resolved' };
   // Only a node with quorum knows every open incident.
   const isGone = status?.quorate === true && !status.incidents?.some(({ id }) => id === incident.id);
-  return { ...incident, state: isGone ? 'unrecorded' : 'open' };
+  if (isGone) return { ...incident, state: 'unrecorded' };
+  const recovery = status && recoveryOf(incident, status);
+  return { ...incident, state: 'open', ...(recovery && { recovery }) };
 }
