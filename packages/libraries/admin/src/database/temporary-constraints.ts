@@ -31,6 +31,18 @@ const PREFERENCE = '500000';
 /** How long a change is retried while the cluster has no leader. Milliseconds. */
 const RETRY_MS = 30_000;
 
+function constraintIds(clone: string): readonly [string, string, string] {
+  return [`cli-ban-${clone}-db-nodes`, `cli-ban-${clone}-db-primary`, `cli-prefer-${clone}-db-primary`];
+}
+
+/** Returns the dates at which the constraints of a `db` command on a clone expire. They may be in the past. */
+export function constraintExpiries({ constraints }: Configuration, clone: string): string[] {
+  const ids = constraintIds(clone);
+  return constraints
+    .flatMap((each) => (each.kind === 'location' && ids.includes(each.id) ? each.rules : []))
+    .flatMap(({ expressions }) => expressions.flatMap((each) => (each.kind === 'date' && each.end) || []));
+}
+
 /**
  * The location constraints through which the `db` commands act. They expire, so that the cluster recovers by itself if
  * the command is killed, and their ids are those that `holdfast resource clear` removes.
@@ -49,10 +61,8 @@ export class TemporaryConstraints {
   }
 
   /** Returns the expiry time of another `db` command's constraints, or undefined if none are in effect. */
-  async heldByOtherUntil({ constraints }: Configuration): Promise<string | undefined> {
-    const ends = constraints
-      .flatMap((each) => (each.kind === 'location' && this.#ids.includes(each.id) ? each.rules : []))
-      .flatMap(({ expressions }) => expressions.flatMap((each) => (each.kind === 'date' && each.end) || []));
+  async heldByOtherUntil(configuration: Configuration): Promise<string | undefined> {
+    const ends = constraintExpiries(configuration, this.#clone);
     const nowMs = ends.length === 0 ? 0 : await clusterTimeMs(this.#client);
     return ends.find((end) => Date.parse(end) > nowMs);
   }
@@ -102,17 +112,13 @@ export class TemporaryConstraints {
     return (await previewChange(this.#client, json))?.after;
   }
 
-  get #ids(): readonly [string, string, string] {
-    const clone = this.#clone;
-    return [`cli-ban-${clone}-db-nodes`, `cli-ban-${clone}-db-primary`, `cli-prefer-${clone}-db-primary`];
-  }
-
   #write(
     draft: ConfigurationDraft,
     { nodes, onlyPrimary, preferredPrimary }: Placement,
     until: string,
   ): void {
-    const present = this.#ids.filter((id) => draft.find(id) !== undefined);
+    const ids = constraintIds(this.#clone);
+    const present = ids.filter((id) => draft.find(id) !== undefined);
     if (present.length > 0) draft.delete(present);
     const put = (id: string, role: 'Promoted' | undefined, score: string, tests: readonly NodeTest[]) => {
       const numbered = Object.fromEntries(tests.map((test, index) => [`expr-${index}`, test]));
@@ -122,7 +128,7 @@ export class TemporaryConstraints {
         constraint: { kind: 'location', id, resource: this.#clone, sets: [], rules },
       });
     };
-    const [nodesId, onlyId, preferredId] = this.#ids;
+    const [nodesId, onlyId, preferredId] = ids;
     const isNot = (node: string): NodeTest => ({
       attribute: '#uname',
       operation: 'ne',
