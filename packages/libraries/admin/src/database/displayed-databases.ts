@@ -1,6 +1,7 @@
 import type { ControlClient } from '@holdfast/client';
 import type { DisplayReader } from '../reading/display-reader.ts';
 import { type DatabaseView, readDatabases, withForecast } from './read-databases.ts';
+import { constraintExpiries } from './temporary-constraints.ts';
 
 /**
  * Reads the databases as `db status` and the dashboard show them. Returns undefined if the cluster does not give out
@@ -13,8 +14,12 @@ export async function displayedDatabases(
 ): Promise<DatabaseView[] | undefined> {
   const [state, status] = await Promise.all([reader.state(), client.status()]);
   if (!state) return undefined;
-  return readDatabases(state, nowMs, status).map((each) =>
+  return readDatabases(state, nowMs, status).map((each) => {
+    const heldUntil = (status.resources.find(({ id }) => id === each.id)?.parents ?? [])
+      .flatMap((clone) => constraintExpiries(state.configuration, clone))
+      .find((end) => Date.parse(end) > nowMs);
     // Old reports prove nothing about the replicas, and without a leader none of them would be promoted.
-    reader.staleness ? { ...each, safeToLose: [] } : withForecast(each, status),
-  );
+    const view = reader.staleness ? { ...each, safeToLose: [] } : withForecast(each, status);
+    return { ...view, ...(heldUntil && { heldUntil }) };
+  });
 }

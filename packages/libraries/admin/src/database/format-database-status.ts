@@ -61,7 +61,7 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
 
 /** Describes a database: its instances, the nodes that are safe to lose, and data lost in promotions. */
 export function describeDatabase(database: DatabaseView, nowMs: number): DatabaseDescription {
-  const { id, copies, record, replicaSet, unmonitored, safeToLose: safe } = database;
+  const { id, copies, record, replicaSet, unmonitored, heldUntil, safeToLose: safe } = database;
   const { obstacles } = rehearse(copies);
   const cramped = obstacles.filter(({ prevents }) => prevents === 'space');
   const alarm = (node: string, text: string): DatabaseLine => ({ text: `${node}: ${text}`, tone: 'alarm' });
@@ -73,6 +73,7 @@ export function describeDatabase(database: DatabaseView, nowMs: number): Databas
       .map((each) => alarm(each.node, obstacleText(each))),
     ...copies.flatMap((each) => replicaWarnings(each, copies).map((text) => alarm(each.node, text))),
     ...plain([
+      ...(heldUntil ? [`a db command is running or was killed; its constraints expire at ${heldUntil}`] : []),
       ...(database.blocked ? [`to continue on one disk: holdfast ${oneDiskCommand(id).join(' ')}`] : []),
       ...(unmonitored
         ? [`in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]

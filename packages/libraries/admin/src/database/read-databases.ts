@@ -26,6 +26,8 @@ export interface DatabaseView {
   readonly replicaSet?: ReplicaSetState;
   /** The nodes where the database is in maintenance, so that their reports may be stale. Absent if none. */
   readonly unmonitored?: readonly string[];
+  /** When the constraints of a running or interrupted `db` command expire, in ISO 8601. Absent if there are none. */
+  readonly heldUntil?: string;
 }
 
 /**

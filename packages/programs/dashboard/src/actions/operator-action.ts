@@ -50,8 +50,15 @@ export function actionLabel({ about, kind }: OperatorAction): string {
   return (about === 'resource' ? RESOURCE_ACTIONS[kind] : NODE_ACTIONS[kind]).label;
 }
 
-/** Returns true if an action stops a service, fences a node or declares one fenced. */
-export function isDisruptive({ about, kind }: OperatorAction): boolean {
+/**
+ * Returns true if an action stops a service, fences a node or declares one fenced.
+ * @param nodes the number of services on each node, all of which a standby stops
+ */
+export function isDisruptive(
+  { about, kind, name }: OperatorAction,
+  nodes: readonly { readonly name: string; readonly runs: number }[] = [],
+): boolean {
+  if (kind === 'standby') return nodes.some((node) => node.name === name && node.runs > 0);
   return (about === 'resource' ? RESOURCE_ACTIONS[kind] : NODE_ACTIONS[kind]).isHard;
 }
 

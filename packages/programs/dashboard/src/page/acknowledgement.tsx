@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
+import type { ActionResult } from '../view/action-result.ts';
 import type { IncidentView } from '../view/cluster-view.ts';
-import type { ActionResult, LiveCluster } from './live-cluster.ts';
+import type { LiveCluster } from './live-cluster.ts';
 import { clockText } from './time.tsx';
 
 export function Acknowledged({ by, atMs }: NonNullable<IncidentView['acknowledged']>) {
@@ -21,6 +22,7 @@ export function Acknowledgement({
 }) {
   const [result, setResult] = useState<Pick<ActionResult, 'ok' | 'complaints'> | 'waiting'>();
   if (incident.acknowledged) return <Acknowledged {...incident.acknowledged} />;
+  if (cluster.state.isReadOnly) return null;
   const acknowledge = async () => {
     setResult('waiting');
     const response = cluster.post<ActionResult>('acknowledge', { name: incident.id });

@@ -7,11 +7,12 @@ import {
   isProcedure,
   type OperatorAction,
 } from '../actions/operator-action.ts';
+import type { ActionResult, ProcedureView } from '../view/action-result.ts';
 import type { ClusterView } from '../view/cluster-view.ts';
 import { availableActions, destinationsFor, replicaNodes, type Subject } from './available-actions.ts';
 import { Command } from './command.tsx';
 import type { DatabaseKnowledge } from './database-knowledge.ts';
-import type { ActionResult, LiveCluster } from './live-cluster.ts';
+import type { LiveCluster, RequestError } from './live-cluster.ts';
 import { PowerOffForm } from './power-off-form.tsx';
 import { plainText } from './time.tsx';
 
@@ -28,17 +29,12 @@ type Step =
   | { readonly kind: 'forecasting'; readonly action: OperatorAction }
   | { readonly kind: 'forecast'; readonly action: OperatorAction; readonly result: ActionResult }
   | { readonly kind: 'doing'; readonly action: OperatorAction; readonly progress: readonly string[] }
-  | { readonly kind: 'done'; readonly action: OperatorAction; readonly result: ActionResult }
-  | {
-      readonly kind: 'failed';
-      readonly action: OperatorAction;
-      readonly problem: string;
-      readonly progress: readonly string[];
-    };
+  | { readonly kind: 'done'; readonly action: OperatorAction; readonly result: ActionResult };
 
 /** The actions on a resource or node. Each is previewed first and runs only after confirmation. */
 export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
   const [step, setStep] = useState<Step>({ kind: 'choosing' });
+  const outcome = useRef<HTMLDivElement>(null);
   /** Counts the operator's choices, so that a late answer cannot bring back a preview that was abandoned. */
   const turn = useRef(0);
   const abandonFor = (next: Step) => {
@@ -47,29 +43,20 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
   };
   const submit = async (kind: 'forecast' | 'action', action: OperatorAction) => {
     const isForecast = kind === 'forecast';
-    let progress: readonly string[] = [];
-    const onLine = (line: string) => {
-      progress = [...progress, line];
-      setStep({ kind: 'doing', action, progress });
-    };
-    abandonFor(isForecast ? { kind: 'forecasting', action } : { kind: 'doing', action, progress });
+    abandonFor(isForecast ? { kind: 'forecasting', action } : { kind: 'doing', action, progress: [] });
     const own = turn.current;
+    const finished = isForecast ? 'forecast' : 'done';
+    let next: Step;
     try {
-      const result =
-        !isForecast && isProcedure(action)
-          ? await cluster.runProcedure(action, onLine)
-          : await cluster.post<ActionResult>(kind, action);
-      if (isForecast && own !== turn.current) return;
-      setStep({ kind: isForecast ? 'forecast' : 'done', action, result });
+      // A procedure only starts here. Its progress and its result are read with the database.
+      if (!isForecast && isProcedure(action)) return void (await cluster.post('procedure', action));
+      next = { kind: finished, action, result: await cluster.post(kind, action) };
     } catch (error) {
-      if (isForecast && own !== turn.current) return;
-      setStep({
-        kind: 'failed',
-        action,
-        progress,
-        problem: error instanceof Error ? error.message : String(error),
-      });
+      const { message, code } = error as RequestError;
+      const doubt = isForecast || code ? [] : ['The outcome is unknown: the command may still be running.'];
+      next = { kind: finished, action, result: { ok: false, lines: [], complaints: [message, ...doubt] } };
     }
+    if (!isForecast || own === turn.current) setStep(next);
   };
   const choose = (action: OperatorAction) =>
     action.kind === 'confirm' ? abandonFor({ kind: 'asking', action }) : void submit('forecast', action);
@@ -84,17 +71,33 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
   useEffect(() => {
     if (isConfirming && !mayConfirm) abandonFor({ kind: 'choosing' });
   }, [isConfirming, mayConfirm]);
+  const { isReadOnly, freshness } = cluster.state;
+  const [database] = knowledge.kind === 'known' ? knowledge.databases : [];
+  useEffect(() => {
+    if (step.kind === 'doing' && isProcedure(step.action)) abandonFor({ kind: 'choosing' });
+  }, [database?.procedure?.startedAtMs]);
+  const shown = withProcedure(step, database?.procedure);
+  const isBusy = (shown.kind === 'doing' && isProcedure(shown.action)) || database?.isHeld === true;
+  // Without a current status nothing is offered, except that the survivor of a pair can end its loss of quorum.
+  const isAllowed = (action: OperatorAction) =>
+    !isBusy && (freshness === 'live' || (freshness === 'minority' && action.kind === 'confirm'));
+  const run = (action: OperatorAction) => {
+    // The button that has the focus is about to go.
+    outcome.current?.focus();
+    void submit('action', action);
+  };
   return (
     <>
-      <Choices
-        subject={subject}
-        view={view}
-        knowledge={knowledge}
-        // Another preview would replace the progress, and be replaced by it in turn.
-        isLocked={step.kind === 'doing' && isProcedure(step.action)}
-        chosen={'action' in step ? step.action : undefined}
-        onChoose={choose}
-      />
+      {!isReadOnly && (
+        <Choices
+          subject={subject}
+          view={view}
+          knowledge={knowledge}
+          isAllowed={isAllowed}
+          step={shown}
+          onChoose={choose}
+        />
+      )}
       {isConfirming && (
         <PowerOffForm
           name={subject.name}
@@ -102,27 +105,44 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
           onPreview={(action) => void submit('forecast', action)}
         />
       )}
-      <div aria-live="polite">
-        <Outcome step={step} onDo={(action) => void submit('action', action)} />
+      <div aria-live="polite" tabIndex={-1} ref={outcome}>
+        {shown.kind === 'choosing' ? (
+          <p class="quiet">
+            {isReadOnly
+              ? 'Your role is read-only.'
+              : 'Each action shows a preview first. Nothing changes until you confirm it.'}
+          </p>
+        ) : (
+          <Outcome step={shown} view={view} isAllowed={isAllowed} onDo={run} />
+        )}
       </div>
     </>
   );
 }
 
+/** The step to show. A procedure is the server's, so it is also shown after a reload and to other users. */
+function withProcedure(step: Step, procedure: ProcedureView | undefined): Step {
+  if (!procedure || (procedure.result && step.kind !== 'choosing')) return step;
+  const { action, lines, result } = procedure;
+  return result ? { kind: 'done', action, result } : { kind: 'doing', action, progress: lines };
+}
+
 interface ChoicesProps extends Pick<ActionsProps, 'subject' | 'view' | 'knowledge'> {
-  readonly isLocked: boolean;
-  readonly chosen: OperatorAction | undefined;
+  readonly isAllowed: (action: OperatorAction) => boolean;
+  readonly step: Step;
   readonly onChoose: (action: OperatorAction) => void;
 }
 
-function Choices({ subject, view, knowledge, isLocked, chosen, onChoose }: ChoicesProps) {
+function Choices({ subject, view, knowledge, isAllowed, step, onChoose }: ChoicesProps) {
+  const chosen = 'action' in step ? step.action.kind : undefined;
   const [targets, setTargets] = useState<Readonly<Record<string, string>>>({});
   const buttonFor = (action: OperatorAction) => (
     <button
       type="button"
       key={action.kind}
-      class={isDisruptive(action) ? 'hard' : undefined}
-      aria-pressed={chosen?.kind === action.kind}
+      class={isDisruptive(action, view.members) ? 'hard' : undefined}
+      disabled={!isAllowed(action)}
+      aria-pressed={chosen === action.kind}
       onClick={() => onChoose(action)}
     >
       {actionLabel(action)}
@@ -131,13 +151,19 @@ function Choices({ subject, view, knowledge, isLocked, chosen, onChoose }: Choic
   const withTarget = (action: OperatorAction, nodes: readonly string[], anyText: string) => {
     // After a switchover, the node that was selected is no longer among the choices.
     const to = nodes.find((name) => name === targets[action.kind]);
+    const toNode = (name: string | undefined) => ({ ...action, ...(name && { to: name }) });
+    const select = (name: string) => {
+      setTargets({ ...targets, [action.kind]: name });
+      if (chosen === action.kind && step.kind.startsWith('forecast')) onChoose(toNode(name));
+    };
     return (
       <span key={action.kind} class="joined">
-        {buttonFor({ ...action, ...(to === undefined ? {} : { to }) })}
+        {buttonFor(toNode(to))}
         <select
           aria-label={`${actionLabel(action)} to`}
           value={to ?? ''}
-          onChange={({ currentTarget }) => setTargets({ ...targets, [action.kind]: currentTarget.value })}
+          disabled={!isAllowed(action)}
+          onChange={({ currentTarget }) => select(currentTarget.value)}
         >
           <option value="">to {anyText}</option>
           {nodes.map((name) => (
@@ -150,7 +176,7 @@ function Choices({ subject, view, knowledge, isLocked, chosen, onChoose }: Choic
     );
   };
   return (
-    <fieldset class="choices" aria-label="Actions" disabled={isLocked}>
+    <fieldset class="choices" aria-label="Actions">
       {availableActions(subject, view, knowledge).map((action) => {
         if (action.kind === 'move')
           return withTarget(action, destinationsFor(subject, view), 'any other node');
@@ -162,28 +188,23 @@ function Choices({ subject, view, knowledge, isLocked, chosen, onChoose }: Choic
   );
 }
 
-function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: OperatorAction) => void }) {
-  if (step.kind === 'choosing')
-    return <p class="quiet">Each action shows a preview first. Nothing changes until you confirm it.</p>;
+interface OutcomeProps extends Pick<ChoicesProps, 'view' | 'isAllowed'> {
+  readonly step: Exclude<Step, { kind: 'choosing' }>;
+  readonly onDo: (action: OperatorAction) => void;
+}
+
+function Outcome({ step, view, isAllowed, onDo }: OutcomeProps) {
   if (step.kind === 'asking') return null;
   const { action } = step;
   const command = <Command text={commandText(actionArguments(action))} />;
   if (step.kind === 'forecasting') return <p class="busy">Computing the preview …</p>;
   if (step.kind === 'doing')
     return (
-      <>
+      <div class="outcome">
+        <h3>{actionLabel(action)} in progress …</h3>
         <Lines lines={step.progress} />
-        <p class="busy">Waiting for the action to complete …</p>
         {command}
-      </>
-    );
-  if (step.kind === 'failed')
-    return (
-      <>
-        <Lines lines={step.progress} />
-        <p class="refused">{step.problem}</p>
-        {command}
-      </>
+      </div>
     );
   const { ok, lines, complaints } = step.result;
   const isForecast = step.kind === 'forecast';
@@ -196,7 +217,7 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: 
             : 'Done'
           : isForecast
             ? 'This action is not possible'
-            : 'The action failed'}
+            : 'The action did not complete'}
       </h3>
       {/* The dry run compares with a plan in which the fencing succeeds, and so predicts no effect. */}
       {ok && isForecast && action.kind === 'confirm' ? (
@@ -206,12 +227,17 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: 
       )}
       {complaints.map((line) => (
         <p key={line} class={ok ? 'caution' : ''}>
-          {line.replace(/^warning: /, '')}
+          {plainText(line.replace(/^(warning|error): /, ''))}
         </p>
       ))}
       {command}
       {ok && isForecast && (
-        <button type="button" class={isDisruptive(action) ? 'go hard' : 'go'} onClick={() => onDo(action)}>
+        <button
+          type="button"
+          class={isDisruptive(action, view.members) ? 'go hard' : 'go'}
+          disabled={!isAllowed(action)}
+          onClick={() => onDo(action)}
+        >
           {actionLabel(action)} {action.kind === 'confirm' && 'of '}
           {action.name}
           {action.about === 'resource' && action.to !== undefined && ` to ${action.to}`}

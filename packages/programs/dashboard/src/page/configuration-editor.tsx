@@ -1,13 +1,8 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
-import type { EditPreview, OpenedConfiguration } from '../view/configuration-edit.ts';
-import type { LiveCluster, RequestError } from './live-cluster.ts';
+import { useEffect, useRef } from 'preact/hooks';
+import type { EditPreview, MergedEdit } from '../view/configuration-edit.ts';
+import type { LiveCluster } from './live-cluster.ts';
 import { useShortened } from './shortened.tsx';
-
-type Step =
-  | { readonly kind: 'editing' | 'applied' }
-  | { readonly kind: 'busy'; readonly message: string }
-  | { readonly kind: 'previewed'; readonly preview: EditPreview }
-  | { readonly kind: 'failed'; readonly error: RequestError };
+import { useEdit } from './use-edit.ts';
 
 export interface ConfigurationEditorProps {
   readonly cluster: LiveCluster;
@@ -17,32 +12,44 @@ export interface ConfigurationEditorProps {
 
 /** Edits the configuration as text. A change can be applied only from its preview. */
 export function ConfigurationEditor({ cluster, isShown }: ConfigurationEditorProps) {
-  const { opened, text, step, edit, load, preview, apply } = useEdit(cluster);
-  const isEdited = opened !== undefined && text !== opened.text;
+  const { text, isEdited, step, merged, type, load, preview, apply } = useEdit(cluster, isShown);
+  const { isReadOnly } = cluster.state;
   const isBusy = step.kind === 'busy';
-  useEffect(() => {
-    if (isShown && !isEdited && !isBusy) void load();
-  }, [isShown]);
+  const review = useRef<HTMLDivElement>(null);
+  // The button that has the focus is about to be disabled or removed. On a phone this also scrolls to the result.
+  const withFocus = (work: () => void) => {
+    review.current?.focus();
+    work();
+  };
   return (
     <section class="editor" aria-label="Configuration" hidden={!isShown}>
       <div class="card source">
         <div class="toolbar">
-          <button type="button" class="go" disabled={!isEdited || isBusy} onClick={preview}>
-            Preview changes
-          </button>
+          {!isReadOnly && (
+            <button
+              type="button"
+              class="go"
+              disabled={!isEdited || isBusy}
+              onClick={() => withFocus(preview)}
+            >
+              Preview changes
+            </button>
+          )}
           <button type="button" disabled={isBusy} onClick={load}>
             {isEdited ? 'Discard and reload' : 'Reload'}
           </button>
         </div>
         <NumberedText
-          text={text}
-          isLocked={isBusy || !opened}
+          text={text ?? ''}
+          isLocked={isReadOnly || isBusy || text === undefined}
           errorLine={step.kind === 'failed' ? step.error.line : undefined}
-          onInput={edit}
+          onInput={type}
         />
       </div>
-      <div class="card review" aria-live="polite">
-        {step.kind === 'editing' && (
+      <div class="card review" aria-live="polite" tabIndex={-1} ref={review}>
+        {isReadOnly && <p class="quiet">Your role is read-only.</p>}
+        {merged && <OtherChanges {...merged} />}
+        {step.kind === 'editing' && !isReadOnly && (
           <>
             <h2>Preview</h2>
             <p class="quiet">
@@ -58,58 +65,40 @@ export function ConfigurationEditor({ cluster, isShown }: ConfigurationEditorPro
         {step.kind === 'busy' && <p class="quiet">{step.message} …</p>}
         {step.kind === 'applied' && <h2>The change was applied.</h2>}
         {step.kind === 'failed' && (
-          <div role="alert">
-            <p class="refused">{step.error.message}</p>
-            {step.error.code === 'CONFIG_CONFLICT' && (
-              <p>Nothing was applied. Copy your changes, reload the configuration, and make them again.</p>
-            )}
-          </div>
+          <p role="alert" class="refused">
+            {step.error.message}
+          </p>
         )}
-        {step.kind === 'previewed' && <Review preview={step.preview} onApply={apply} />}
+        {step.kind === 'previewed' && (
+          <Review preview={step.preview} onApply={(each) => withFocus(() => apply(each))} />
+        )}
       </div>
     </section>
   );
 }
 
-/** Hook with the state of an edit and the requests that advance it. */
-function useEdit(cluster: LiveCluster) {
-  const [opened, setOpened] = useState<OpenedConfiguration>();
-  const [text, setText] = useState('');
-  const [step, setStep] = useState<Step>({ kind: 'editing' });
-  const run = async (message: string, work: () => Promise<Step>) => {
-    setStep({ kind: 'busy', message });
-    setStep(await work().catch((error: RequestError): Step => ({ kind: 'failed', error })));
-  };
-  const open = async (): Promise<Step> => {
-    const next = await cluster.post<OpenedConfiguration>('configuration/open', {});
-    setOpened(next);
-    setText(next.text);
-    return { kind: 'editing' };
-  };
-  const request = { session: opened?.session, text };
-  return {
-    opened,
-    text,
-    step,
-    edit: (next: string) => {
-      setText(next);
-      // An error stays visible while it is being corrected, but a preview is valid only for its own text.
-      if (step.kind !== 'failed') setStep({ kind: 'editing' });
-    },
-    load: () => run('Reading the configuration', open),
-    preview: () =>
-      run('Computing the preview', async () => ({
-        kind: 'previewed',
-        preview: await cluster.post<EditPreview>('configuration/preview', request),
-      })),
-    apply: ({ digest }: EditPreview) =>
-      run('Applying the change', async () => {
-        await cluster.post('configuration/apply', { ...request, digest });
-        // The change is committed even if the configuration cannot be read back.
-        await open().catch(() => setOpened(undefined));
-        return { kind: 'applied' };
-      }),
-  };
+function OtherChanges({ difference, overlaps }: MergedEdit) {
+  return (
+    <>
+      <div role="alert">
+        <h2>Someone else has changed the configuration</h2>
+      </div>
+      {difference.length > 0 && <Difference lines={difference} />}
+      <p>Nothing was applied. Your text now has both their changes and yours.</p>
+      {overlaps.length > 0 && <p class="caution">Your version replaces theirs in: {overlaps.join(', ')}.</p>}
+    </>
+  );
+}
+
+function Difference({ lines }: { readonly lines: readonly string[] }) {
+  return (
+    <pre class="diff">
+      {lines.map((line, at) => {
+        const Line = line.startsWith('+') ? 'ins' : line.startsWith('-') ? 'del' : 'span';
+        return <Line key={at}>{line}</Line>;
+      })}
+    </pre>
+  );
 }
 
 interface NumberedTextProps {
@@ -185,12 +174,7 @@ function Review({
       {difference.length === 0 ? (
         <p class="quiet">Only the order or the internal IDs of objects change.</p>
       ) : (
-        <pre class="diff">
-          {difference.map((line, at) => {
-            const Line = line.startsWith('+') ? 'ins' : line.startsWith('-') ? 'del' : 'span';
-            return <Line key={at}>{line}</Line>;
-          })}
-        </pre>
+        <Difference lines={difference} />
       )}
       <h2>Transition</h2>
       {steps === null && <p class="caution">The effects of this change cannot be predicted.</p>}

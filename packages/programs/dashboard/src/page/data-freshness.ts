@@ -21,3 +21,16 @@ export function freshnessOf({ view, heardMs, problem }: FreshnessInput, nowMs: n
   if (view && !view.quorate) return 'minority';
   return (view?.ageMs ?? 0) > STALE_MS ? 'old' : 'live';
 }
+
+/** Returns true if the data describes the past. The data of a minority is current, though incomplete. */
+export function isOutdated(freshness: DataFreshness | undefined): boolean {
+  return freshness === 'lost' || freshness === 'old';
+}
+
+/** What the page has read from a path of its server. Neither field is set while the first read is under way. */
+export interface Reading<Value> {
+  /** The last response, and when it was requested by the browser's clock, in epoch milliseconds. */
+  readonly last?: { readonly value: Value; readonly atMs: number };
+  /** Why `last` is absent or may be out of date. */
+  readonly problem?: string;
+}

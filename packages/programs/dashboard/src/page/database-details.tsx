@@ -1,69 +1,43 @@
-import { useEffect, useState } from 'preact/hooks';
 import { commandText } from '../actions/operator-action.ts';
 import type { ResourceView } from '../view/cluster-view.ts';
 import type { DatabaseDetails, DatabaseReading } from '../view/database-details.ts';
 import { Command } from './command.tsx';
-import {
-  type DatabaseAnswer,
-  type DatabaseKnowledge,
-  hasDatabaseAgent,
-  knowledgeOf,
-  mayBeDatabase,
-} from './database-knowledge.ts';
-import type { LiveCluster } from './live-cluster.ts';
-import { useNow } from './time.tsx';
-
-/** The pause between two reads. The lag changes without any change of the status, so the panel has to poll. */
-const POLL_MS = 4_000;
-
-/** Hook that follows the databases among the parts of a resource. */
-export function useDatabases(parts: readonly ResourceView[], cluster: LiveCluster): DatabaseKnowledge {
-  const [answer, setAnswer] = useState<DatabaseAnswer>();
-  const isWanted = parts.some(mayBeDatabase);
-  useEffect(() => {
-    if (!isWanted) return;
-    let isCurrent = true;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const read = async () => {
-      const askedAtMs = Date.now();
-      const reading = await cluster
-        .post<DatabaseReading>('database/details', {})
-        .catch((error: Error) => error.message);
-      if (!isCurrent) return;
-      setAnswer({ reading, askedAtMs });
-      timer = setTimeout(read, POLL_MS);
-    };
-    void read();
-    return () => {
-      isCurrent = false;
-      clearTimeout(timer);
-    };
-  }, [isWanted]);
-  return knowledgeOf(parts, answer, useNow(POLL_MS));
-}
+import type { Reading } from './data-freshness.ts';
+import { hasDatabaseAgent, knowledgeOf } from './database-knowledge.ts';
+import { Loaded } from './reading.tsx';
+import { plainText } from './time.tsx';
 
 interface DatabasesProps {
   readonly parts: readonly ResourceView[];
-  readonly knowledge: DatabaseKnowledge;
+  readonly reading: Reading<DatabaseReading>;
 }
 
 /** Shows the roles and the lag of each database in a resource, and which nodes are safe to lose. */
-export function Databases({ parts, knowledge }: DatabasesProps) {
-  if (knowledge.kind === 'known')
-    return (
-      <>
-        {knowledge.databases.map((each) => (
-          <Database key={each.id} database={each} staleness={knowledge.staleness} />
-        ))}
-      </>
-    );
+export function Databases({ parts, reading }: DatabasesProps) {
+  const knowledge = knowledgeOf(parts, reading);
+  const isKnown = knowledge.kind === 'known';
   // Any promotable resource is asked about, but most of them are no databases.
-  if (!parts.some(hasDatabaseAgent)) return null;
+  if (isKnown ? knowledge.databases.length === 0 : !parts.some(hasDatabaseAgent)) return null;
   return (
-    <section aria-label="Database" class="quiet">
-      {knowledge.kind === 'loading'
-        ? 'Loading …'
-        : `The state of the database is unknown. ${knowledge.problem}`}
+    <section aria-label="Database" class="database">
+      <Loaded reading={reading}>
+        {({ staleness }) =>
+          isKnown ? (
+            knowledge.databases.map((each) => (
+              // An old answer must not go on saying which nodes are safe to lose.
+              <Database
+                key={each.id}
+                database={reading.problem ? { ...each, findings: [] } : each}
+                staleness={staleness}
+              />
+            ))
+          ) : (
+            <p class="quiet">
+              The state of the database is unavailable, or you do not have permission to read it.
+            </p>
+          )
+        }
+      </Loaded>
     </section>
   );
 }
@@ -75,7 +49,7 @@ interface DatabaseProps {
 
 function Database({ database: { id, summary, instances, findings }, staleness }: DatabaseProps) {
   return (
-    <section aria-label="Database" class="database">
+    <>
       <h3>Database {id}</h3>
       {staleness !== undefined && <p class="caution">{staleness}</p>}
       {summary.text !== '' && <p class={summary.isBad ? 'refused' : ''}>{summary.text}</p>}
@@ -92,10 +66,10 @@ function Database({ database: { id, summary, instances, findings }, staleness }:
       </dl>
       {findings.map(({ text, isBad }) => (
         <p key={text} class={isBad ? 'refused' : ''}>
-          {text}
+          {plainText(text)}
         </p>
       ))}
       <Command text={commandText(['db', 'status', id])} />
-    </section>
+    </>
   );
 }

@@ -25,7 +25,7 @@ export async function* readStream(
 
 function within<Value>(promise: Promise<Value>, ms: number): Promise<Value> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('timed out waiting for the dashboard server')), ms);
+    const timer = setTimeout(() => reject(new Error('idle')), ms);
     promise.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

@@ -1,5 +1,5 @@
 import { formatAge } from '@holdfast/model';
-import { freshnessOf } from './data-freshness.ts';
+import { isOutdated } from './data-freshness.ts';
 import type { LiveCluster, LiveState } from './live-cluster.ts';
 import { clockText, useNow } from './time.tsx';
 
@@ -8,39 +8,41 @@ export interface HealthBannerProps {
   readonly cluster: LiveCluster;
 }
 
-/** Shows the cluster's overall health, with a notice if the data is stale or comes from a minority. */
+/** Shows the cluster's overall health. */
 export function HealthBanner({ state, cluster }: HealthBannerProps) {
-  const now = useNow(1_000);
-  const { view, heardMs, problem } = state;
+  const { view, freshness, problem } = state;
   if (!view) return <Waiting problem={problem} />;
-  const trust = freshnessOf(state, now);
   const [lead, ...rest] = view.sentence.split(/(?<=\.) /);
-  const level = trust === 'lost' || trust === 'old' ? 'old' : view.level;
   return (
-    <section class={`stand ${level}`} aria-live="polite">
-      {trust === 'lost' && (
-        <p class="notice" role="alert">
-          <b>Not live.</b> No node is responding. Showing the status as of {clockText(heardMs)}.{' '}
-          <OtherDashboards state={state} cluster={cluster} />
-        </p>
-      )}
-      {trust === 'minority' && (
-        <p class="notice" role="alert">
-          <b>No quorum on this node.</b> {view.answeredBy} is cut off from most of the cluster: this status
-          may be out of date. <OtherDashboards state={state} cluster={cluster} />
-        </p>
-      )}
-      {trust === 'old' && (
-        <p class="notice" role="alert">
-          <b>Out of date.</b> {view.answeredBy} has had no update from the leader since{' '}
-          {clockText(heardMs - (view.ageMs ?? 0))}.
-        </p>
-      )}
+    <section class={`stand ${isOutdated(freshness) ? 'old' : view.level}`} aria-live="polite">
+      <Notice state={state} cluster={cluster} />
       <h1>
         {lead} <small>{rest.join(' ')}</small>
       </h1>
       {view.underWay !== undefined && <p class="quiet">In progress: {view.underWay}</p>}
     </section>
+  );
+}
+
+/** Says that the data is stale or comes from a minority. A panel repeats this, because it covers the banner. */
+export function Notice({ state, cluster }: HealthBannerProps) {
+  const { view, freshness = 'live', heardMs } = state;
+  if (!view || freshness === 'live') return null;
+  const [title, text] = {
+    lost: ['Not live.', `No node is responding. Showing the status as of ${clockText(heardMs)}.`],
+    minority: [
+      'No quorum on this node.',
+      `${view.answeredBy} is cut off from most of the cluster: this status may be out of date.`,
+    ],
+    old: [
+      'Out of date.',
+      `${view.answeredBy} has had no update from the leader since ${clockText(heardMs - (view.ageMs ?? 0))}.`,
+    ],
+  }[freshness];
+  return (
+    <p class="notice" role="alert">
+      <b>{title}</b> {text} <OtherDashboards state={state} cluster={cluster} />
+    </p>
   );
 }
 
@@ -57,7 +59,7 @@ function Waiting({ problem }: { readonly problem: string | undefined }) {
   return (
     <section class="stand old" aria-live="polite">
       <h1>{problem === undefined ? 'Connecting to the cluster …' : 'No node is responding.'}</h1>
-      {problem !== undefined && <p>{problem}. Retrying every second.</p>}
+      {problem !== undefined && <p>{problem} Retrying every second.</p>}
     </section>
   );
 }
@@ -67,7 +69,7 @@ export function Freshness({ state }: { readonly state: LiveState }) {
   const now = useNow(1_000);
   const { view, heardMs } = state;
   if (!view) return null;
-  const isLive = freshnessOf(state, now) !== 'lost';
+  const isLive = state.freshness !== 'lost';
   return (
     <span class={isLive ? 'live' : 'live lost'}>
       {isLive ? `live from ${view.answeredBy}` : `last updated ${formatAge(now - heardMs)} ago`}

@@ -1,12 +1,10 @@
 import { commandText } from '../actions/operator-action.ts';
 import { Command } from './command.tsx';
 import { IncidentLinks } from './incident-links.tsx';
-import type { ActionResult, LiveState } from './live-cluster.ts';
+import type { LiveState } from './live-cluster.ts';
 import { ProblemLine, type ProblemsProps } from './problems.tsx';
-import { plainText, useNow } from './time.tsx';
-import { useResponse } from './use-response.ts';
-
-const REFRESH_MS = 30_000;
+import { Loaded, useReading } from './reading.tsx';
+import { plainText } from './time.tsx';
 
 interface IncidentPanelProps extends Omit<ProblemsProps, 'view'> {
   readonly id: string;
@@ -17,11 +15,7 @@ interface IncidentPanelProps extends Omit<ProblemsProps, 'view'> {
 export function IncidentPanel({ id, state: { view, timeline }, cluster, onChoose }: IncidentPanelProps) {
   const open = view?.incidents.find((each) => each.id === id);
   const past = timeline?.week.incidents.find((each) => each.id === id);
-  const now = useNow(REFRESH_MS);
-  const result = useResponse<ActionResult>(
-    () => cluster.post('incident/post-mortem', { name: id }),
-    JSON.stringify([open, open && now]),
-  );
+  const reading = useReading(cluster, 'incident/post-mortem', id);
   return (
     <>
       {open ? (
@@ -33,17 +27,15 @@ export function IncidentPanel({ id, state: { view, timeline }, cluster, onChoose
       )}
       <section aria-label="Post-mortem" class="post-mortem">
         <h3>Post-mortem</h3>
-        {typeof result === 'string' ? (
-          <p class="quiet">{result}</p>
-        ) : result.ok ? (
-          <pre>
-            {result.lines.map((line, at) => (
-              <div key={at}>{plainText(line)}</div>
-            ))}
-          </pre>
-        ) : (
-          <p class="refused">{result.complaints.join(' ')}</p>
-        )}
+        <Loaded reading={reading}>
+          {(lines) => (
+            <pre>
+              {lines.map((line, at) => (
+                <div key={at}>{plainText(line)}</div>
+              ))}
+            </pre>
+          )}
+        </Loaded>
         <Command text={commandText(['history', 'incident', id])} />
       </section>
     </>

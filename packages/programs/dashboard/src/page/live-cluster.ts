@@ -1,7 +1,7 @@
-import type { OperatorAction } from '../actions/operator-action.ts';
-import type { ClusterView, StoryView, TimelineView } from '../view/cluster-view.ts';
+import type { ClusterView, HistoryView, TimelineView } from '../view/cluster-view.ts';
+import type { OpenedConfiguration } from '../view/configuration-edit.ts';
 import type { ApiRoute, PostedPath } from '../view/routes.ts';
-import type { FreshnessInput } from './data-freshness.ts';
+import { type DataFreshness, type FreshnessInput, freshnessOf } from './data-freshness.ts';
 import { readStream } from './event-reader.ts';
 import { splitKey } from './route.ts';
 
@@ -11,8 +11,11 @@ export interface LiveState extends FreshnessInput {
   /** The session key; absent if the user is not signed in. */
   readonly key?: string;
   readonly user?: string;
+  /** Set if the cluster would refuse every change by this user. */
+  readonly isReadOnly?: boolean;
+  readonly freshness?: DataFreshness;
   readonly view?: ClusterView;
-  readonly stories?: readonly StoryView[];
+  readonly history?: HistoryView;
   readonly timeline?: TimelineView;
   /** The reason why sign-in failed. */
   readonly refusal?: string;
@@ -20,17 +23,9 @@ export interface LiveState extends FreshnessInput {
   readonly others?: readonly string[];
 }
 
-export interface ActionResult {
-  readonly ok: boolean;
-  readonly command: string;
-  readonly lines: readonly string[];
-  readonly complaints: readonly string[];
-}
-
-/** A HoldfastError as serialized by the server. */
+/** An error as serialized by the server. */
 interface ErrorBody {
-  readonly message?: string;
-  readonly why?: string;
+  readonly message: string;
   readonly code?: string;
   readonly position?: { readonly line: number };
 }
@@ -46,9 +41,14 @@ const KEY_NAME = 'holdfast-key';
 /** Idle timeout of the event stream. The server sends a keep-alive at least every 5 s. */
 const IDLE_TIMEOUT_MS = 11_000;
 const RETRY_MS = 1_000;
+const NO_RESPONSE = 'The dashboard server does not respond.';
 
 /** The browser's connection to the dashboard server. The session key is stored only for the life of the tab. */
 export class LiveCluster {
+  /** Grows whenever something may have changed in the cluster, so that the panels read their details again. */
+  revision = 0;
+  /** The edit of the configuration. It is kept here, so that it outlasts an expired token and the next sign-in. */
+  edit: Required<OpenedConfiguration> | undefined;
   #state: LiveState = { entrance: 'unknown', heardMs: Date.now() };
   readonly #onChange: (state: LiveState) => void;
 
@@ -56,7 +56,16 @@ export class LiveCluster {
     this.#onChange = onChange;
   }
 
+  get state(): LiveState {
+    return this.#state;
+  }
+
   async start(): Promise<void> {
+    // Data also ages while nothing arrives.
+    setInterval(
+      () => freshnessOf(this.#state, Date.now()) !== this.#state.freshness && this.#set({}),
+      RETRY_MS,
+    );
     const secret = takeSecret('');
     // Pasting the URL from the terminal into a tab that shows the dashboard does not load the page again.
     addEventListener('hashchange', ({ oldURL }) => {
@@ -75,13 +84,15 @@ export class LiveCluster {
 
   /** Exchanges the secret of a single-use URL, or a token, for a session key. */
   async signIn(secret: string): Promise<void> {
-    const response = await this.#fetch('POST /api/session', { secret: secret.trim() });
-    const body = (await response.json()) as ErrorBody & { key?: string };
-    if (body.key === undefined) this.#set({ refusal: refusalText(body) });
-    else this.#use(body.key);
+    await this.post<{ key: string }>('session', { secret: secret.trim() }).then(
+      ({ key }) => this.#use(key),
+      ({ message }: Error) => this.#set({ refusal: message }),
+    );
   }
 
+  /** @param refusal why the server has ended the session; absent if the user has */
   signOut(refusal?: string): void {
+    if (refusal === undefined) this.edit = undefined;
     sessionStorage.removeItem(KEY_NAME);
     const { entrance } = this.#state;
     this.#state = { entrance, heardMs: Date.now(), ...(refusal === undefined ? {} : { refusal }) };
@@ -90,25 +101,12 @@ export class LiveCluster {
 
   /** Sends a request to a route below `/api/`. @throws RequestError */
   async post<T>(route: PostedPath, request: unknown): Promise<T> {
-    const response = await this.#fetch(`POST /api/${route}`, request);
-    const body = (await response.json()) as T & ErrorBody;
-    if (response.ok) return body;
-    throw Object.assign(new Error(refusalText(body)), { code: body.code, line: body.position?.line });
-  }
-
-  /** Runs a `db` command, and passes on its output while it runs. @throws Error if there is no result */
-  async runProcedure(action: OperatorAction, onLine: (line: string) => void): Promise<ActionResult> {
-    const response = await this.#fetch('POST /api/procedure', action).catch(() => undefined);
-    if (response && !response.ok) throw new Error(refusalText((await response.json()) as ErrorBody));
-    try {
-      for await (const { event, data } of response?.body ? readStream(response.body, IDLE_TIMEOUT_MS) : []) {
-        if (event === 'result') return JSON.parse(data) as ActionResult;
-        if (event === 'line') onLine(JSON.parse(data) as string);
-      }
-    } catch {
-      // A broken stream says as little about the outcome as one that ends early.
-    }
-    throw new Error('The connection was lost, so the outcome is unknown. The command may still be running.');
+    const [response, body] = await this.#fetch(`POST /api/${route}`, request)
+      .then(async (each) => [each, await each.json()] as const)
+      .catch(() => Promise.reject(new Error(NO_RESPONSE)));
+    if (response.ok) return body as T;
+    const { message, code, position } = body as ErrorBody;
+    throw Object.assign(new Error(message), { code, line: position?.line });
   }
 
   /** Switches to another node's dashboard, passing the session key in the URL fragment so no server sees it. */
@@ -136,54 +134,52 @@ export class LiveCluster {
 
   async #follow(key: string): Promise<void> {
     while (this.#state.key === key) {
+      let problem = NO_RESPONSE;
       try {
         const response = await this.#fetch('GET /api/live');
         if (response.status === 401) {
-          this.signOut(refusalText((await response.json()) as ErrorBody));
+          this.signOut(((await response.json()) as ErrorBody).message);
           return;
         }
-        if (!response.ok || !response.body) throw new Error(await response.text());
-        for await (const { event, data } of readStream(response.body, IDLE_TIMEOUT_MS)) {
-          if (this.#state.key !== key) return;
-          this.#handleEvent(event, data);
-        }
-        throw new Error('the node closed the connection');
-      } catch (error) {
-        const problem = error instanceof Error ? error.message : String(error);
-        this.#set({ problem });
-        const other = await this.#findOther();
-        if (other !== undefined) this.switchTo(other);
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        if (!response.ok) problem = ((await response.json()) as ErrorBody).message;
+        else if (response.body)
+          for await (const { event, data } of readStream(response.body, IDLE_TIMEOUT_MS)) {
+            if (this.#state.key !== key) return;
+            this.#handleEvent(event, data);
+          }
+      } catch {
+        // The browser's words for a broken connection, such as "Failed to fetch", add nothing.
       }
+      if (this.#state.key !== key) return;
+      this.#set({ problem });
+      // An edit cannot follow to another origin, so the user decides whether to leave it.
+      const other = this.edit?.draft === this.edit?.text && (await this.#findOther());
+      if (other) this.switchTo(other);
+      await pause(RETRY_MS);
     }
   }
 
   #handleEvent(event: string, data: string): void {
-    const heardMs = Date.now();
-    const value: unknown = JSON.parse(data);
-    if (event === 'silent') {
-      this.#set(value as { problem: string });
-      return;
-    }
-    if (event === 'refused') {
-      this.signOut((value as { message: string }).message);
-      return;
-    }
-    if (event === 'visitor') {
-      this.#set(value as { user: string; others: readonly string[] });
-      return;
-    }
-    const { problem: _, ...state } = this.#state;
-    this.#state = state;
-    if (event === 'view') this.#set({ heardMs, view: value as ClusterView });
-    else if (event === 'stories') this.#set({ stories: value as readonly StoryView[] });
-    else if (event === 'timeline') this.#set({ timeline: value as TimelineView });
-    else if (event === 'age' && state.view)
-      this.#set({ heardMs, view: { ...state.view, ...(value as Pick<ClusterView, 'ageMs' | 'links'>) } });
+    const value = JSON.parse(data);
+    if (event === 'view' || event === 'stories') this.revision += 1;
+    if (event === 'refused') this.signOut(value.message);
+    else if (event === 'stories') this.#set({ history: value });
+    else if (event === 'timeline') this.#set({ timeline: value });
+    else if (event === 'view' || event === 'age') {
+      // Only these two events come from a node's status, so only they show that it responds.
+      const { problem: _, ...state } = this.#state;
+      const { cachedForMs = 0, ...view } = value;
+      this.#state = state;
+      this.#set({
+        heardMs: Date.now() - cachedForMs,
+        view: event === 'age' ? { ...state.view, ...view } : view,
+      });
+    } else this.#set(value);
   }
 
   #set(change: Partial<LiveState>): void {
-    this.#state = { ...this.#state, ...change };
+    const state = { ...this.#state, ...change };
+    this.#state = { ...state, freshness: freshnessOf(state, Date.now()) };
     this.#onChange(this.#state);
   }
 
@@ -208,6 +204,6 @@ function takeSecret(fallback: string): string | undefined {
   return found?.secret;
 }
 
-function refusalText({ message = 'The request failed', why }: ErrorBody): string {
-  return `${message.charAt(0).toUpperCase()}${message.slice(1)}${why ? `: ${why}` : ''}.`;
+export function pause(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
 }

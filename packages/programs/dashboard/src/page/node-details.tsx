@@ -2,13 +2,11 @@ import { formatAge } from '@holdfast/model';
 import type { NodeView } from '../view/cluster-view.ts';
 import type { NodeDetails } from '../view/node-details.ts';
 import { LinkList } from './links.tsx';
+import { Loaded, useReading } from './reading.tsx';
 import type { ResourceSectionsProps } from './resource-details.tsx';
 import { useShortened } from './shortened.tsx';
 import { FencingList } from './side-panels.tsx';
-import { useNow } from './time.tsx';
-import { useResponse } from './use-response.ts';
 
-const REFRESH_MS = 60_000;
 const INSTANCE_STATES = { P: 'promoted', U: 'unpromoted', S: 'started', '!': 'failed', '~': 'changing' };
 
 interface NodeProps extends Omit<ResourceSectionsProps, 'name'> {
@@ -17,10 +15,11 @@ interface NodeProps extends Omit<ResourceSectionsProps, 'name'> {
 
 /** Shows a node's addresses, version, uptime, resources, links and fencing. */
 export function NodeSections({ member, view, cluster, onChoose }: NodeProps) {
-  const { name, state, addresses } = member;
-  const version = JSON.stringify([state, view.fencing.last, useNow(REFRESH_MS)]);
-  const details = useResponse<NodeDetails>(() => cluster.post('node/details', { name }), version);
-  const [host, absent] = typeof details === 'string' ? [null, details] : [details.host, 'unknown'];
+  const { name, addresses } = member;
+  const reading = useReading(cluster, 'node/details', name);
+  // An uptime is wrong as soon as it is old.
+  const host = reading.problem === undefined ? reading.last?.value.host : null;
+  const absent = host === undefined ? 'Loading …' : 'unknown';
   const links = view.links.filter(({ peer }) => name === view.answeredBy || peer === name);
   return (
     <>
@@ -47,7 +46,7 @@ export function NodeSections({ member, view, cluster, onChoose }: NodeProps) {
       </section>
       <section aria-label="Fencing">
         <h3>Fencing</h3>
-        {typeof details === 'string' ? <p class="quiet">{details}</p> : <NodeFencing {...details} />}
+        <Loaded reading={reading}>{(details) => <NodeFencing {...details} />}</Loaded>
       </section>
     </>
   );

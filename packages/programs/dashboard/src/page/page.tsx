@@ -3,9 +3,9 @@ import { render } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Subject } from './available-actions.ts';
 import { ConfigurationEditor } from './configuration-editor.tsx';
-import { freshnessOf } from './data-freshness.ts';
+import { isOutdated } from './data-freshness.ts';
 import { Dialog } from './dialog.tsx';
-import { Freshness, HealthBanner } from './health-banner.tsx';
+import { Freshness, HealthBanner, Notice } from './health-banner.tsx';
 import { IncidentPanel } from './incident-panel.tsx';
 import { Links } from './links.tsx';
 import { LiveCluster, type LiveState } from './live-cluster.ts';
@@ -15,7 +15,7 @@ import { FencingAlarm, Problems } from './problems.tsx';
 import { Fencing, RecentHistory } from './side-panels.tsx';
 import { SignIn } from './sign-in.tsx';
 import { Tickets } from './tickets.tsx';
-import { useNow } from './time.tsx';
+import { TimeZone } from './time.tsx';
 import { Timeline } from './timeline.tsx';
 import { useRoute } from './use-route.ts';
 
@@ -30,13 +30,13 @@ interface PageProps {
 }
 
 function Page({ cluster, state }: PageProps) {
-  const { key, view, problem } = state;
+  const { key, view, freshness } = state;
   useEffect(() => {
     const count = view?.problems.filter(({ level }) => level !== 'note').length ?? 0;
     // Show `?` when disconnected, because a background tab displays only its title and not the age of the data.
-    const mark = problem === undefined ? count : '?';
+    const mark = key !== undefined && isOutdated(freshness) ? '?' : count;
     document.title = `${mark === 0 ? '' : `(${mark}) `}${view?.cluster ?? 'Holdfast'}`;
-  }, [view, problem]);
+  }, [view, freshness]);
   return key === undefined ? (
     <SignIn state={state} cluster={cluster} />
   ) : (
@@ -71,20 +71,32 @@ function Dashboard({ cluster, state }: PageProps) {
           </button>
         )}
       </header>
-      <main>
+      <main tabIndex={-1}>
         <HealthBanner state={state} cluster={cluster} />
         {view && <FencingAlarm cluster={cluster} view={view} onChoose={go} />}
         <div hidden={tab !== 'overview'}>
           <Overview state={state} onChoose={go} />
         </div>
         <ConfigurationEditor cluster={cluster} isShown={tab === 'configuration'} />
+        <TimeZone />
       </main>
       {view && 'name' in route && (
-        <Dialog title={route.about === 'incident' ? `Incident ${route.name}` : route.name} onClose={close}>
+        <Dialog
+          title={route.about === 'incident' ? `Incident ${route.name}` : route.name}
+          notice={<Notice state={state} cluster={cluster} />}
+          isStale={isOutdated(state.freshness)}
+          onClose={close}
+        >
           {route.about === 'incident' ? (
             <IncidentPanel key={route.name} id={route.name} state={state} cluster={cluster} onChoose={go} />
           ) : (
-            <Panel subject={{ ...route, about: route.about }} view={view} cluster={cluster} onChoose={go} />
+            <Panel
+              key={`${route.about} ${route.name}`}
+              subject={{ ...route, about: route.about }}
+              view={view}
+              cluster={cluster}
+              onChoose={go}
+            />
           )}
         </Dialog>
       )}
@@ -99,15 +111,14 @@ function Overview({
   readonly state: LiveState;
   readonly onChoose: (subject: Subject) => void;
 }) {
-  const freshness = freshnessOf(state, useNow(5_000));
-  const { view, stories, timeline } = state;
+  const { view, freshness, history, timeline } = state;
   if (!view) return null;
   return (
-    <div class={freshness === 'lost' || freshness === 'old' ? 'columns stale' : 'columns'}>
+    <div class={isOutdated(freshness) ? 'columns stale' : 'columns'}>
       <div class="wide">
         <Matrix view={view} onChoose={onChoose} />
         <Timeline timeline={timeline} isQuorate={view.quorate} onChoose={onChoose} />
-        {stories && <RecentHistory stories={stories} />}
+        {history && <RecentHistory {...history} />}
       </div>
       <aside>
         <Problems cluster={cluster} view={view} onChoose={onChoose} />

@@ -1,12 +1,17 @@
 import type { ClusterView, NodeView } from '../view/cluster-view.ts';
 import { Actions, type ActionsProps } from './actions.tsx';
 import { partsOf, type Subject } from './available-actions.ts';
-import { Databases, useDatabases } from './database-details.tsx';
+import { Databases } from './database-details.tsx';
+import { knowledgeOf, mayBeDatabase } from './database-knowledge.ts';
 import { Failure } from './failure.tsx';
 import { stateOf } from './matrix-rows.ts';
 import { NodeSections } from './node-details.tsx';
+import { useReading } from './reading.tsx';
 import { ResourceSections } from './resource-details.tsx';
 import { plainText } from './time.tsx';
+
+/** The lag changes without any change of the status, so the panel has to poll. */
+const DATABASE_REFRESH_MS = 3_000;
 
 export interface PanelProps extends Omit<ActionsProps, 'knowledge'> {
   readonly onChoose: (subject: Subject) => void;
@@ -17,12 +22,14 @@ export function Panel({ subject, view, cluster, onChoose }: PanelProps) {
   const { about, name } = subject;
   const member = about === 'member' ? view.members.find((each) => each.name === name) : undefined;
   const parts = about === 'resource' ? partsOf(name, view) : [];
-  const knowledge = useDatabases(parts, cluster);
+  const database = parts.some(mayBeDatabase) ? name : undefined;
+  const reading = useReading(cluster, 'database/details', database, DATABASE_REFRESH_MS);
   return (
-    <div key={`${about} ${name}`}>
+    <div>
       {about === 'member' ? <NodeState member={member} /> : <ResourceState name={name} view={view} />}
-      <Databases parts={parts} knowledge={knowledge} />
-      <Actions subject={subject} view={view} cluster={cluster} knowledge={knowledge} />
+      {/* The actions come first, so that the changing text of a database does not move the buttons. */}
+      <Actions subject={subject} view={view} cluster={cluster} knowledge={knowledgeOf(parts, reading)} />
+      <Databases parts={parts} reading={reading} />
       {member && <NodeSections member={member} view={view} cluster={cluster} onChoose={onChoose} />}
       {parts.length > 0 && <ResourceSections name={name} view={view} cluster={cluster} onChoose={onChoose} />}
     </div>
@@ -71,7 +78,9 @@ function ResourceState({ name, view }: StateProps) {
           ? [
               `${first.agent}${first.prefersAvailability ? ' with guarantee=availability' : ''}`,
               ...first.parents.toReversed(),
-            ].join(', in ')
+            ]
+              .filter(Boolean)
+              .join(', in ')
           : `Contains ${parts.map(({ id }) => id).join(', ')}`}
       </p>
       {isPrimitive && !isExplained && first.reason !== undefined && <p>{plainText(first.reason)}</p>}

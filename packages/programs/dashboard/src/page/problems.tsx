@@ -97,7 +97,7 @@ export function ProblemLine({
       {condition !== undefined && <p>{condition}</p>}
       {command !== undefined && (
         <Command text={command}>
-          {action && (
+          {action && !cluster.state.isReadOnly && (
             <button
               type="button"
               class={isDisruptive(action) ? 'small hard' : 'small'}

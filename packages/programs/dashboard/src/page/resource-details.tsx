@@ -2,10 +2,10 @@ import type { ClusterView } from '../view/cluster-view.ts';
 import type { ResourceDetails } from '../view/resource-details.ts';
 import { partsOf, type Subject } from './available-actions.ts';
 import { ConstraintGraph } from './constraint-graph.tsx';
-import type { ActionResult, LiveCluster } from './live-cluster.ts';
+import type { LiveCluster } from './live-cluster.ts';
+import { Loaded, useReading } from './reading.tsx';
 import { useShortened } from './shortened.tsx';
 import { clockText, plainText } from './time.tsx';
-import { useResponse } from './use-response.ts';
 
 export interface ResourceSectionsProps {
   readonly name: string;
@@ -16,59 +16,45 @@ export interface ResourceSectionsProps {
 
 /** Shows why a resource runs where it does, its constraints, parameters, operations and its recent output. */
 export function ResourceSections({ name, view, cluster, onChoose }: ResourceSectionsProps) {
-  const version = JSON.stringify([
-    // The countdown to a retry would discard every response before it arrives.
-    partsOf(name, view).map(({ reason, failure, ...rest }) => [rest, failure?.cause ?? reason]),
-    view.quorate,
-    view.members.map(({ state, marks }) => [state, marks]),
-  ]);
-  const why = useResponse<ActionResult>(() => cluster.post('resource/why', { name }), version);
-  const details = useResponse<ResourceDetails>(() => cluster.post('resource/details', { name }), version);
+  const why = useReading(cluster, 'resource/why', name);
+  const reading = useReading(cluster, 'resource/details', name);
   const open = (target: string) =>
     partsOf(target, view).length > 0 ? () => onChoose({ about: 'resource', name: target }) : undefined;
   return (
     <>
       <section aria-label="Placement">
         <h3>Placement</h3>
-        {typeof why === 'string' ? (
-          <p class="quiet">{why}</p>
-        ) : (
-          <div class="why">
-            {(why.ok ? why.lines : why.complaints).map((line) => (
-              <p key={line}>{plainText(line)}</p>
-            ))}
-          </div>
-        )}
+        <div class="why">
+          <Loaded reading={why}>{(lines) => lines.map((line) => <p key={line}>{plainText(line)}</p>)}</Loaded>
+        </div>
       </section>
-      {typeof details === 'string' ? (
-        <section aria-label="Details" class="quiet">
-          {details}
-        </section>
-      ) : (
-        <>
-          <section aria-label="Constraints">
-            <h3>Constraints</h3>
-            {details.links.length === 0 ? (
-              <p class="quiet">None.</p>
-            ) : (
-              <ConstraintGraph
-                name={name}
-                links={details.links}
-                opener={({ side, target }) => (side === 'place' ? undefined : open(target))}
-              />
-            )}
-            {details.constraints.length > 0 && (
-              <details>
-                <summary>As text</summary>
-                <pre>{details.constraints.join('\n')}</pre>
-              </details>
-            )}
-          </section>
-          <Parameters name={name} parameters={details.parameters} />
-          <Operations name={name} operations={details.operations} />
-          <Results results={details.results} />
-        </>
-      )}
+      <Loaded reading={reading}>
+        {(details) => (
+          <>
+            <section aria-label="Constraints">
+              <h3>Constraints</h3>
+              {details.links.length === 0 ? (
+                <p class="quiet">None.</p>
+              ) : (
+                <ConstraintGraph
+                  name={name}
+                  links={details.links}
+                  opener={({ side, target }) => (side === 'place' ? undefined : open(target))}
+                />
+              )}
+              {details.constraints.length > 0 && (
+                <details>
+                  <summary>As text</summary>
+                  <pre>{details.constraints.join('\n')}</pre>
+                </details>
+              )}
+            </section>
+            <Parameters name={name} parameters={details.parameters} />
+            <Operations name={name} operations={details.operations} />
+            <Results results={details.results} />
+          </>
+        )}
+      </Loaded>
     </>
   );
 }

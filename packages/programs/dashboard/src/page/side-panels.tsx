@@ -1,16 +1,20 @@
-import type { FencingView, StoryView } from '../view/cluster-view.ts';
+import type { FencingView, HistoryView } from '../view/cluster-view.ts';
 import { useShortened } from './shortened.tsx';
 import { clockText, plainText } from './time.tsx';
 
 /** Lists the latest history entries. Each takes at most two lines until it is opened. */
-export function RecentHistory({ stories }: { readonly stories: readonly StoryView[] }) {
-  const [shown, more] = useShortened(stories, 8);
+export function RecentHistory({ stories, asOfMs }: HistoryView) {
+  const [shown, more] = useShortened(stories ?? [], 8);
   return (
     <section class="card" aria-label="Recent history">
       <h2>Recent history</h2>
-      {stories.length === 0 && (
-        <p class="quiet">No entries in the last 24 hours that you have permission to view.</p>
+      {stories === null && (
+        <p class="quiet">The history is unavailable, or you do not have permission to read it.</p>
       )}
+      {asOfMs !== undefined && (
+        <p class="caution">As of {clockText(asOfMs)}. The history is unavailable now.</p>
+      )}
+      {stories?.length === 0 && <p class="quiet">No entries in the last 24 hours.</p>}
       <ol class="entries">
         {shown.map(({ id, atMs, level, causes, effects, repeats }) => {
           const [first = '', ...rest] = [...causes, ...effects];

@@ -8,7 +8,12 @@ export function clockText(atMs: number): string {
   const two = (number: number): string => String(number).padStart(2, '0');
   const time = `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}`;
   if (Date.now() - atMs < 20 * 3_600_000) return time;
-  return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${time.slice(0, 5)}`;
+  return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${time}`;
+}
+
+/** Names the zone of all times on the page, which is the browser's. */
+export function TimeZone() {
+  return <p class="zone quiet">Times are in {Intl.DateTimeFormat().resolvedOptions().timeZone}.</p>;
 }
 
 /** Prepares a cluster message for display: plain words, local times for ISO timestamps, and real arrows. */

@@ -1,16 +1,20 @@
 import { type ControlClient, type ErrorCode, HoldfastError, type StatusReport } from '@holdfast/client';
-import type { ClusterView, StoryView, TimelineView } from '../view/cluster-view.ts';
+import type { ClusterView, HistoryView, TimelineView } from '../view/cluster-view.ts';
 import { viewCluster } from '../view/view-cluster.ts';
 import { viewStories } from '../view/view-history.ts';
+import { errorText } from './error-text.ts';
 import { HistoryCache } from './history-cache.ts';
 import { SeenOutages } from './seen-outages.ts';
+import { requireWriteAccess } from './write-access.ts';
 
 /** An update for the dashboard clients. Each `kind` is the name of a server-sent event. */
 export type FeedItem =
-  | { readonly kind: 'view'; readonly value: ClusterView }
+  /** `cachedForMs`: how long ago the node sent the status, if the view is replayed to a new client. */
+  | { readonly kind: 'view'; readonly value: ClusterView & { readonly cachedForMs?: number } }
   /** The view is unchanged except for its age and the measurements of links. */
   | { readonly kind: 'age'; readonly value: Pick<ClusterView, 'ageMs' | 'links'> }
-  | { readonly kind: 'stories'; readonly value: readonly StoryView[] }
+  | { readonly kind: 'stories'; readonly value: HistoryView }
+  | { readonly kind: 'access'; readonly value: { readonly isReadOnly: boolean } }
   | { readonly kind: 'timeline'; readonly value: TimelineView }
   /** No node is reachable. */
   | { readonly kind: 'silent'; readonly value: { readonly problem: string } }
@@ -54,6 +58,11 @@ export class ClusterFeed {
   readonly #seen = new SeenOutages();
   #history = new HistoryCache(this.#seen);
   #status: StatusReport | undefined;
+  #statusAtMs = 0;
+  /** The last read of the history that succeeded. */
+  #lastHistory: Required<HistoryView> | undefined;
+  /** Whether the history must be read without waiting for an event, because a read has failed or events were missed. */
+  #isHistoryDue = true;
   #timelineDueMs = 0;
 
   constructor(options: ClusterFeedOptions) {
@@ -63,7 +72,9 @@ export class ClusterFeed {
   /** Replays the latest items to a listener and then sends it updates. Returns a function that unsubscribes. */
   subscribe(listener: FeedListener): () => void {
     this.#listeners.add(listener);
-    for (const item of this.#last.values()) listener(item);
+    const cachedForMs = performance.now() - this.#statusAtMs;
+    for (const item of this.#last.values())
+      listener(item.kind === 'view' ? { ...item, value: { ...item.value, cachedForMs } } : item);
     if (this.#running === undefined) {
       this.#running = new AbortController();
       void this.#run(this.#running.signal);
@@ -91,6 +102,8 @@ export class ClusterFeed {
     this.#last.clear();
     this.#history = new HistoryCache(this.#seen);
     this.#status = undefined;
+    this.#lastHistory = undefined;
+    this.#isHistoryDue = true;
     this.#viewFingerprint = '';
   }
 
@@ -103,16 +116,15 @@ export class ClusterFeed {
       } catch (error) {
         if (stopped.aborted) return;
         if (error instanceof HoldfastError && REFUSALS.has(error.code)) {
-          const message = error.why === '' ? error.message : `${error.message}: ${error.why}`;
-          this.#send({ kind: 'refused', value: { message } });
+          this.#send({ kind: 'refused', value: { message: errorText(error) } });
           this.#stop();
           return;
         }
         this.#socketIndex += 1;
         misses += 1;
-        const problem = error instanceof Error ? error.message : String(error);
+        this.#isHistoryDue = true;
         if (misses >= this.#options.sockets.length) {
-          this.#publish({ kind: 'silent', value: { problem } });
+          this.#publish({ kind: 'silent', value: { problem: errorText(error) } });
           await pause(RETRY_MS, stopped);
         }
       }
@@ -121,6 +133,7 @@ export class ClusterFeed {
 
   /** Follows one node until permissions are due to be rechecked. @throws any error from the node */
   async #follow(client: ControlClient, stopped: AbortSignal): Promise<void> {
+    void this.#checkAccess(client);
     const renewed = AbortSignal.any([stopped, AbortSignal.timeout(RENEW_MS)]);
     try {
       for await (const item of client.watch({ signal: renewed })) {
@@ -130,17 +143,31 @@ export class ClusterFeed {
     } catch (error) {
       if (!(error instanceof HoldfastError) || error.code !== 'ACCESS_DENIED') throw error;
       while (!renewed.aborted) {
+        // Without events, nothing tells when the history has grown.
+        this.#isHistoryDue = true;
         this.#publishStatus(await client.status({ signal: stopped }), client);
         await pause(POLL_MS, stopped);
       }
     }
   }
 
+  /** Without a verdict, the previous one stands. The daemon checks every action anyway. */
+  #checkAccess(client: ControlClient): Promise<void> {
+    const publish = (isReadOnly: boolean) => this.#publish({ kind: 'access', value: { isReadOnly } });
+    return requireWriteAccess(client).then(
+      () => publish(false),
+      (error: unknown) => {
+        if (error instanceof HoldfastError && error.code === 'ACCESS_DENIED') publish(true);
+      },
+    );
+  }
+
   #publishStatus(status: StatusReport, client: ControlClient): void {
     const view = viewCluster(status);
     this.#status = status;
+    this.#statusAtMs = performance.now();
     this.#seen.observe(status, Date.now());
-    if (!this.#last.has('stories')) this.#readStoriesSoon(client, 0);
+    if (this.#isHistoryDue) this.#readStoriesSoon(client, 0);
     const fingerprint = JSON.stringify({ ...view, ageMs: null, links: null });
     const isSame = fingerprint === this.#viewFingerprint && !this.#last.has('silent');
     this.#viewFingerprint = fingerprint;
@@ -163,9 +190,17 @@ export class ClusterFeed {
 
   async #readHistory(client: ControlClient): Promise<void> {
     const history = this.#history;
-    const events = await history.readDay(client, Date.now());
+    const asOfMs = Date.now();
+    this.#isHistoryDue = false;
+    const events = await history.readDay(client, asOfMs);
     if (history !== this.#history) return;
-    this.#publish({ kind: 'stories', value: viewStories(events) });
+    const stories = events && viewStories(events);
+    if (stories) this.#lastHistory = { stories, asOfMs };
+    else this.#isHistoryDue = true;
+    this.#publish({
+      kind: 'stories',
+      value: stories ? { stories } : (this.#lastHistory ?? { stories: null }),
+    });
     await history.readWeek(client, Date.now());
     if (history === this.#history) this.#publishTimeline();
   }

@@ -1,17 +1,11 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { HoldfastError } from '@holdfast/client';
+import type { ActionResult } from '../view/action-result.ts';
 
 export interface CommandRunnerOptions {
   /** Path of the `holdfast` executable. */
   readonly program: string;
-}
-
-export interface CommandResult {
-  readonly ok: boolean;
-  readonly lines: readonly string[];
-  /** The lines of standard error: warnings, or the error with its suggested fix. */
-  readonly complaints: readonly string[];
 }
 
 export interface RunOptions {
@@ -50,7 +44,7 @@ export class CommandRunner {
     args: readonly string[],
     environment: Readonly<Record<string, string>>,
     options: RunOptions = {},
-  ): Promise<CommandResult> {
+  ): Promise<ActionResult> {
     const userToken = environment.HOLDFAST_TOKEN;
     if (this.#running.length >= MAX_COMMANDS)
       throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_COMMANDS });
@@ -66,7 +60,7 @@ export class CommandRunner {
     args: readonly string[],
     environment: Readonly<Record<string, string>>,
     { onLine, timeoutMs = TIMEOUT_MS }: RunOptions,
-  ): Promise<CommandResult> {
+  ): Promise<ActionResult> {
     return new Promise((resolve, reject) => {
       const child = spawn(this.#options.program, [...args], {
         stdio: ['ignore', 'pipe', 'pipe'],

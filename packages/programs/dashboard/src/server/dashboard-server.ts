@@ -2,15 +2,18 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ControlClient, HoldfastError } from '@holdfast/client';
 import { actionArguments, commandText, parseAction, parseName } from '../actions/operator-action.ts';
 import type { Connection } from '../tasks/tasks.ts';
+import type { ActionResult } from '../view/action-result.ts';
 import type { ApiRoute } from '../view/routes.ts';
 import type { Authenticator, DashboardUser } from './authenticator.ts';
 import type { ClusterFeed, FeedItem } from './cluster-feed.ts';
 import type { CommandRunner } from './command-runner.ts';
 import { EditSessions } from './edit-sessions.ts';
-import { streamProcedure } from './procedure-stream.ts';
+import { errorText } from './error-text.ts';
+import { Procedures } from './procedures.ts';
 import { SignInRateLimiter } from './sign-in-rate-limiter.ts';
 import type { StaticFile } from './static-files.ts';
 import type { TaskRunner } from './task-runner.ts';
+import { requireWriteAccess } from './write-access.ts';
 
 /** Size limit of a request body. It is small because bodies contain only names and keys. */
 const LIMIT_BYTES = 8 * 1024;
@@ -33,11 +36,6 @@ async function readJsonBody(request: IncomingMessage, limit = LIMIT_BYTES): Prom
   } catch {
     throw new HoldfastError('REQUEST_INVALID', { problem: 'the body is not JSON' });
   }
-}
-
-/** Has the daemon check an empty change, which it refuses to a user who may change nothing. @throws HoldfastError */
-async function requireWriteAccess(connection: Connection): Promise<void> {
-  await new ControlClient(connection).change({ change: { operations: [] }, dryRun: true, force: true });
 }
 
 function environmentOf({ socketPath, token }: Connection): Record<string, string> {
@@ -71,6 +69,7 @@ export class DashboardServer {
   readonly #options: DashboardServerOptions;
   readonly #rateLimiter = new SignInRateLimiter(() => performance.now());
   readonly #edits: EditSessions;
+  readonly #procedures: Procedures;
   readonly #streams = new Set<ServerResponse>();
   /** The keys that were valid when last used. */
   readonly #knownKeys = new Set<string>();
@@ -78,6 +77,7 @@ export class DashboardServer {
   constructor(options: DashboardServerOptions) {
     this.#options = options;
     this.#edits = new EditSessions(options.tasks);
+    this.#procedures = new Procedures(options.runner);
   }
 
   async handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -98,10 +98,10 @@ export class DashboardServer {
   }
 
   #handleApi(route: ApiRoute, request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const respond = (compute: (connection: Connection, body: unknown) => Promise<unknown>, isEdit = false) =>
+    const respond = (compute: (connection: Connection, body: unknown) => unknown, isEdit = false) =>
       this.#withUser(request, response, async (dashboardUser) => {
         const connection = this.#connectionOf(dashboardUser);
-        if (isEdit) await requireWriteAccess(connection);
+        if (isEdit) await requireWriteAccess(new ControlClient(connection));
         const body = await readJsonBody(request, isEdit ? TEXT_LIMIT_BYTES : LIMIT_BYTES);
         return sendJson(response, 200, await compute(connection, body));
       });
@@ -119,21 +119,23 @@ export class DashboardServer {
       case 'POST /api/action':
         return respond((connection, body) => this.#run(connection, actionArguments(parseAction(body))));
       case 'POST /api/procedure':
-        return this.#withUser(request, response, async (dashboardUser) => {
-          const action = parseAction(await readJsonBody(request));
-          const environment = environmentOf(this.#connectionOf(dashboardUser));
-          return streamProcedure(this.#options.runner, action, environment, response);
-        });
+        return respond((connection, body) =>
+          this.#procedures.start(parseAction(body), environmentOf(connection)),
+        );
       case 'POST /api/database/details':
-        return respond((connection) => this.#options.tasks.run('databaseDetails', connection, undefined));
+        return respond(async (connection) =>
+          this.#procedures.addTo(await this.#options.tasks.run('databaseDetails', connection, undefined)),
+        );
       case 'POST /api/acknowledge':
         return respond((connection, body) =>
           this.#run(connection, ['alert', 'acknowledge', parseName(body)]),
         );
       case 'POST /api/incident/post-mortem':
-        return respond((connection, body) => this.#run(connection, ['history', 'incident', parseName(body)]));
+        return respond((connection, body) =>
+          this.#options.tasks.run('postMortem', connection, parseName(body)),
+        );
       case 'POST /api/resource/why':
-        return respond((connection, body) => this.#run(connection, ['resource', 'why', parseName(body)]));
+        return respond((connection, body) => this.#read(connection, ['resource', 'why', parseName(body)]));
       case 'POST /api/resource/details':
         return respond((connection, body) =>
           this.#options.tasks.run('resourceDetails', connection, parseName(body)),
@@ -143,7 +145,11 @@ export class DashboardServer {
           this.#options.tasks.run('nodeDetails', connection, parseName(body)),
         );
       case 'POST /api/configuration/open':
-        return respond((connection) => this.#edits.open(connection));
+        return respond((connection, body) => this.#edits.open(connection, body));
+      case 'POST /api/configuration/draft':
+        return respond((connection, body) => this.#edits.saveDraft(connection, body), true);
+      case 'POST /api/configuration/merge':
+        return respond((connection, body) => this.#edits.merge(connection, body), true);
       case 'POST /api/configuration/preview':
         return respond((connection, body) => this.#edits.preview(connection, body), true);
       case 'POST /api/configuration/apply':
@@ -208,9 +214,16 @@ export class DashboardServer {
     connection: Connection,
     args: readonly string[],
     flags: readonly string[] = [],
-  ): Promise<unknown> {
+  ): Promise<ActionResult & { readonly command: string }> {
     const result = await this.#options.runner.run([...args, ...flags], environmentOf(connection));
     return { command: commandText(args), ...result };
+  }
+
+  /** Returns the output of a command that only reads. @throws Error if it fails, so that the page tries again */
+  async #read(connection: Connection, args: readonly string[]): Promise<readonly string[]> {
+    const { ok, lines, complaints } = await this.#run(connection, args);
+    if (!ok) throw new Error(complaints[0]);
+    return lines;
   }
 
   async #stream(dashboardUser: DashboardUser, response: ServerResponse): Promise<void> {
@@ -306,9 +319,9 @@ function sendError(response: ServerResponse, error: unknown): Promise<void> {
     response.destroy();
     return Promise.resolve();
   }
-  if (!(error instanceof HoldfastError))
-    return sendJson(response, 500, { message: error instanceof Error ? error.message : String(error) });
-  const { code, message, why, action, position } = error;
+  const message = errorText(error);
+  if (!(error instanceof HoldfastError)) return sendJson(response, 500, { message });
+  const { code, position } = error;
   const status = { SIGN_IN_REFUSED: 401, TOO_MANY_REQUESTS: 503, REQUEST_TOO_LARGE: 413 }[code as string];
-  return sendJson(response, status ?? 400, { code, message, why, action, position });
+  return sendJson(response, status ?? 400, { code, message, position });
 }

@@ -23,13 +23,16 @@ export class HistoryCache {
     this.#seen = seen;
   }
 
-  /** Returns all events of the last day, or none if the history is denied or unavailable. */
-  async readDay(client: Pick<ControlClient, 'history'>, nowMs: number): Promise<readonly HistoryEvent[]> {
+  /** Returns all events of the last day, or undefined if the history is denied or unavailable. */
+  async readDay(
+    client: Pick<ControlClient, 'history'>,
+    nowMs: number,
+  ): Promise<readonly HistoryEvent[] | undefined> {
     const report = await client.history({ sinceMs: nowMs - DAY_MS, untilMs: nowMs }).catch(() => undefined);
     // If this response is cut, it lacks only older events, which the week supplies.
     this.#day = coverageOf(report && { ...report, isCut: false });
     this.#add(report, nowMs);
-    return report?.events ?? [];
+    return report?.events;
   }
 
   /** Reads the incident events of the last week, unless that was done recently. */

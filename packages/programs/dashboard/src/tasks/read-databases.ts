@@ -33,6 +33,7 @@ function viewDatabase(database: DatabaseView, nowMs: number): DatabaseDetails {
     })),
     findings: lines.map(findingOf),
     hasProcedures: database.record !== undefined,
+    ...(database.heldUntil !== undefined && { isHeld: true }),
   };
 }
 

@@ -9,7 +9,7 @@ import {
   type SecretTest,
 } from '@holdfast/model';
 
-const NUMBERED = /(?<!\*)\*{6}\d+/g;
+export const PLACEHOLDER = /(?<!\*)\*{6}\d+/g;
 
 /**
  * Replaces the hidden parts of a configuration with placeholders such as `******2`, and restores them in edited
@@ -38,7 +38,7 @@ export class SecretPlaceholders {
       const original = originals[index++] ?? shown;
       if (shown === original) return shown;
       this.#values.set(`${name}\n${shown}`, original);
-      for (const placeholder of shown.match(NUMBERED) ?? []) this.#names.set(placeholder, name);
+      for (const placeholder of shown.match(PLACEHOLDER) ?? []) this.#names.set(placeholder, name);
       return shown;
     });
   }
@@ -57,11 +57,11 @@ export class SecretPlaceholders {
   }
 
   #restoreParts(name: string, value: string): string | undefined {
-    const placeholders = (value.match(NUMBERED) ?? []).filter((each) => this.#parts.has(each));
+    const placeholders = (value.match(PLACEHOLDER) ?? []).filter((each) => this.#parts.has(each));
     if (placeholders.length === 0) return isMaskedValue(value) ? undefined : value;
     if (placeholders.some((each) => this.#names.get(each) !== name)) return undefined;
     const partOf = (placeholder: string) => this.#parts.get(placeholder) ?? placeholder;
-    const restored = value.replace(NUMBERED, partOf);
+    const restored = value.replace(PLACEHOLDER, partOf);
     const shown = (text: string) => harmlessValue(name, text, this.#isSecret);
     // If the parts make no difference to what is displayed, nothing of them is displayed.
     return shown(restored) === shown(value) ? restored : undefined;

@@ -1,11 +1,22 @@
 import { ControlClient } from '@holdfast/client';
 import { type ErrorCode, type ErrorDetails, HoldfastError, type TextPosition } from '@holdfast/model';
 import { applyEdit, openConfiguration, previewEdit } from './edit-configuration.ts';
+import { mergeEdit } from './merge-edit.ts';
 import { databaseDetails } from './read-databases.ts';
 import { nodeDetails } from './read-node.ts';
+import { postMortem } from './read-post-mortem.ts';
 import { resourceDetails } from './read-resource.ts';
 
-const TASKS = { nodeDetails, resourceDetails, databaseDetails, openConfiguration, previewEdit, applyEdit };
+const TASKS = {
+  nodeDetails,
+  resourceDetails,
+  databaseDetails,
+  postMortem,
+  openConfiguration,
+  mergeEdit,
+  previewEdit,
+  applyEdit,
+};
 
 /** The node to ask, and the token whose permissions apply. Without a token, those of this process apply. */
 export interface Connection {

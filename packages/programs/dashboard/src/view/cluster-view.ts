@@ -9,6 +9,8 @@ export interface ClusterView {
   readonly answeredBy: string;
   readonly leader: string | null;
   readonly quorate: boolean;
+  /** The log index of the status. It grows also with a change that moves nothing, which the panels must follow. */
+  readonly appliedIndex: number;
   /** Milliseconds since `answeredBy` last had contact with the leader; null if it never has. */
   readonly ageMs: number | null;
   readonly level: ProblemLevel | 'well';
@@ -122,6 +124,14 @@ export interface FencingView {
   readonly failures: readonly (ProblemView | IncidentView)[];
   /** The most recent fencing operations, newest first. */
   readonly last: readonly { readonly text: string; readonly atMs: number; readonly isBad: boolean }[];
+}
+
+/** The latest entries of the history. */
+export interface HistoryView {
+  /** Null if the history has never been read. */
+  readonly stories: readonly StoryView[] | null;
+  /** Set if the latest read has failed: the time of the last one that succeeded, in epoch milliseconds. */
+  readonly asOfMs?: number;
 }
 
 /** An entry of the cluster's history, with its causes and effects. */

@@ -4,6 +4,16 @@ export interface OpenedConfiguration {
   readonly session: string;
   /** In crm syntax, without secrets and runtime records. */
   readonly text: string;
+  /** The user's version of `text`; absent if it has not been edited. */
+  readonly draft?: string;
+}
+
+/** An edit that has been carried over to the current configuration. */
+export interface MergedEdit extends Required<OpenedConfiguration> {
+  /** What others have changed since the edit began, in the form of `EditPreview.difference`. */
+  readonly difference: readonly string[];
+  /** The objects in which both sides have changed the same part. The draft has the user's version of them. */
+  readonly overlaps: readonly string[];
 }
 
 export interface EditPreview {

@@ -1,3 +1,5 @@
+import type { ProcedureView } from './action-result.ts';
+
 /** The replicated databases of a cluster, in the words of `holdfast db status`. */
 export interface DatabaseReading {
   /** Null if the cluster does not give its state to this user. */
@@ -15,6 +17,9 @@ export interface DatabaseDetails {
   readonly findings: readonly Finding[];
   /** Whether `db switchover` and `db restart` apply. They check their own preconditions in the preview. */
   readonly hasProcedures: boolean;
+  /** Set while the cluster has the constraints of a `db` command, wherever that was started. */
+  readonly isHeld?: true;
+  readonly procedure?: ProcedureView;
 }
 
 export interface InstanceDetails {

@@ -46,12 +46,13 @@ export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterVi
   const failures = viewFailures(status);
   const problemViews = viewProblems(problems, status);
   const incidents = viewIncidents(status);
-  const { cluster, answeredBy, leader, quorate, ageMs, transition } = status;
+  const { cluster, answeredBy, leader, quorate, appliedIndex, ageMs, transition } = status;
   return {
     cluster: cluster.name,
     answeredBy,
     leader,
     quorate,
+    appliedIndex,
     ageMs,
     level,
     sentence: headlineOf(status),

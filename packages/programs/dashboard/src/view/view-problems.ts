@@ -1,5 +1,6 @@
 import {
   type FenceReport,
+  type Incident,
   type NodeReport,
   type Remedy,
   type StatusReport,
@@ -11,6 +12,7 @@ import {
   isCoveredBy,
   nodeProblems,
   type Problem,
+  recoveryOf,
   resourceProblems,
   sentenceOf,
 } from '@holdfast/health';
@@ -56,18 +58,29 @@ export function viewFailures(status: StatusReport): Map<string, Pick<ResourceVie
 export function viewIncidents(status: StatusReport): IncidentView[] {
   return (status.incidents ?? [])
     .toSorted((one, other) => Number(other.severity === 'critical') - Number(one.severity === 'critical'))
-    .map(({ id, code, severity, summary, cause, help, remedy, sinceMs, acknowledged }) => ({
-      id,
-      ...(acknowledged && { acknowledged }),
-      level: severity,
-      text: summary,
-      sinceMs,
-      ...(cause === null ? {} : { cause }),
-      ...viewHelp(help ?? undefined, remedy),
-      ...viewAction(remedy, status),
-      ...viewRunbook(code),
-      ...(code === 'FENCING_FAILED' ? { reportedBy: 'fencing' } : {}),
-    }));
+    .map((incident) => viewIncident(incident, status));
+}
+
+function viewIncident(incident: Incident, status: StatusReport): IncidentView {
+  const { id, code, severity, summary, cause, help, remedy, sinceMs, acknowledged } = incident;
+  const common = {
+    id,
+    ...(acknowledged && { acknowledged }),
+    level: severity,
+    sinceMs,
+    ...viewRunbook(code),
+  };
+  const recovery = recoveryOf(incident, status);
+  if (recovery !== undefined)
+    return { ...common, text: recovery, cause: `Before: ${[summary, cause].filter(Boolean).join(': ')}` };
+  return {
+    ...common,
+    text: summary,
+    ...(cause === null ? {} : { cause }),
+    ...viewHelp(help ?? undefined, remedy),
+    ...viewAction(remedy, status),
+    ...(code === 'FENCING_FAILED' ? { reportedBy: 'fencing' } : {}),
+  };
 }
 
 /** Returns the link to the runbook that the command line and the alerts name for a code. */

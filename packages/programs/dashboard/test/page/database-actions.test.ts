@@ -17,7 +17,7 @@ const PG = {
 /** Returns the restarts and switchovers that the panel of a promotable clone offers. */
 function offered(
   reading: DatabaseReading | string | undefined,
-  { agent = 'ocf:holdfast:postgres', ageMs = 0 } = {},
+  { agent = 'ocf:holdfast:postgres', problem = '' } = {},
 ) {
   const resources = sampleStatus().resources.map((each) => ({
     ...each,
@@ -27,11 +27,12 @@ function offered(
     role: 'Promoted' as const,
   }));
   const view = viewCluster(sampleStatus({ resources }));
-  const answer = reading === undefined ? undefined : { reading, askedAtMs: 0 };
+  const last = typeof reading === 'object' && { last: { value: reading, atMs: 0 } };
+  const failure = typeof reading === 'string' ? reading : problem;
   return availableActions(
     { about: 'resource', name: 'pgs' },
     view,
-    knowledgeOf(partsOf('pgs', view), answer, ageMs),
+    knowledgeOf(partsOf('pgs', view), { ...last, ...(failure && { problem: failure }) }),
   )
     .map((action) => actionArguments(action).join(' '))
     .filter((line) => /restart|switchover/.test(line));
@@ -51,8 +52,8 @@ it.each<[string, DatabaseReading | string | undefined]>([
   expect(offered(reading)).toEqual([]);
 });
 
-it('withdraws an old answer', () => {
-  expect(offered({ databases: [PG] }, { ageMs: 16_000 })).toEqual([]);
+it('keeps the buttons in place during a slow read', () => {
+  expect(offered({ databases: [PG] }, { problem: 'slow' })).toEqual(['db restart pg', 'db switchover pg']);
 });
 
 it('keeps the ordinary restart of a promotable resource that is no database', () => {

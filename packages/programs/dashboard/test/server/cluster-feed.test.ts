@@ -57,7 +57,7 @@ it('fetches the day and the week once during a burst of events, not once per eve
   let historyRequests = 0;
   const member = createServer((request, response) => {
     if (request.url !== '/v1/watch') {
-      historyRequests += 1;
+      if (request.url?.startsWith('/v1/history')) historyRequests += 1;
       setTimeout(() => response.writeHead(200).end('{"ok":true,"value":{"events":[]}}'), 200);
       return;
     }

@@ -9,7 +9,6 @@ import { ClusterFeed } from '../../src/server/cluster-feed.ts';
 import { CommandRunner } from '../../src/server/command-runner.ts';
 import { limitConnections } from '../../src/server/connection-limits.ts';
 import { DashboardServer } from '../../src/server/dashboard-server.ts';
-import { TaskRunner } from '../../src/server/task-runner.ts';
 
 let server: Server;
 let port = 0;
@@ -26,7 +25,7 @@ beforeAll(async () => {
     }),
     // /bin/echo prints the arguments of each command instead of running it.
     runner: new CommandRunner({ program: '/bin/echo' }),
-    tasks: new TaskRunner(new URL('file:///nowhere')),
+    tasks: { run: async () => ({ databases: [{ id: 'pg' }] }) as never },
     feedOf: () => feed,
     isOwnHost: (host) => host === `127.0.0.1:${port}`,
     others: () => [],
@@ -86,9 +85,12 @@ describe('a request to the dashboard whose body is still to come', () => {
     async (path) => expect(await refusalOf(`/api/${path}`, 100_000)).toBe('REQUEST_TOO_LARGE'),
   );
 
-  it.each(['preview', 'apply'])('is refused by %s unless the daemon confirms write access', async (path) => {
-    expect(await refusalOf(`/api/configuration/${path}`, 100_000)).toBe('NOT_CONNECTED');
-  });
+  it.each(['draft', 'merge', 'preview', 'apply'])(
+    'is refused by %s unless the daemon confirms write access',
+    async (path) => {
+      expect(await refusalOf(`/api/configuration/${path}`, 100_000)).toBe('NOT_CONNECTED');
+    },
+  );
 });
 
 describe('the dashboard server', () => {
@@ -132,19 +134,20 @@ describe('the dashboard server', () => {
     [{ kind: 'rollingRestart' }, 'db restart pg'],
     [{ kind: 'switchover' }, 'db switchover pg'],
     [{ kind: 'switchover', to: 'n2' }, 'db switchover pg --to n2'],
-  ])('previews and streams %j as `%s`', async (fields, line) => {
+  ])('previews and starts %j as `%s`', async (fields, line) => {
     const key = await signedIn();
     const action = { about: 'resource', name: 'pg', ...fields };
     expect(JSON.parse((await send('POST /api/forecast', key, action)).text).lines).toEqual([
       `${line} --dry-run`,
     ]);
-    const result = { command: `holdfast ${line}`, ok: true, lines: [line], complaints: [] };
-    expect((await send('POST /api/procedure', key, action)).text).toBe(
-      `event: line\ndata: "${line}"\n\nevent: result\ndata: ${JSON.stringify(result)}\n\n`,
-    );
+    expect(JSON.parse((await send('POST /api/procedure', key, action)).text)).toMatchObject({ action });
+    const reported = async () =>
+      JSON.parse((await send('POST /api/database/details', key, {})).text).databases[0];
+    const result = { ok: true, lines: [line], complaints: [] };
+    await expect.poll(reported).toMatchObject({ procedure: { action, lines: [line], result } });
   });
 
-  it.each([{ kind: 'stop' }, { kind: 'switchover', to: '--json' }])('does not stream %j', async (fields) => {
+  it.each([{ kind: 'stop' }, { kind: 'switchover', to: '--json' }])('does not start %j', async (fields) => {
     const action = { about: 'resource', name: 'pg', ...fields };
     expect((await send('POST /api/procedure', await signedIn(), action)).status).toBe(400);
   });
@@ -166,6 +169,8 @@ describe('the dashboard server', () => {
     'database/details',
     'procedure',
     'configuration/open',
+    'configuration/draft',
+    'configuration/merge',
     'configuration/preview',
     'configuration/apply',
   ])('requires a sign-in for %s', async (route) => {

@@ -139,7 +139,7 @@ describe('an edit of the configuration', () => {
 
   it('belongs to the user who opened it, and keeps its base on the server', async () => {
     const sessions = new EditSessions({ run: async () => ({ base: 'base', text: 'text' }) as never });
-    const opened = await sessions.open({ socketPath: '', token: 'ann' });
+    const opened = await sessions.open({ socketPath: '', token: 'ann' }, {});
     expect(Object.keys(opened)).toEqual(['session', 'text']);
     await sessions.preview({ socketPath: '', token: 'ann' }, opened);
     expect(() => sessions.preview({ socketPath: '', token: 'bob' }, opened)).toThrow('expired');

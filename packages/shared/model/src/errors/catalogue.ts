@@ -594,6 +594,12 @@ export const CATALOGUE = {
     action: 'run holdfast dashboard to get a new link, or ask an administrator to create a token',
     exitCode: EXIT.noPermission,
   },
+  EDIT_EXPIRED: {
+    what: 'this edit has expired',
+    why: "the dashboard's server no longer has the configuration from which it started",
+    action: 'preview it again',
+    exitCode: EXIT.usage,
+  },
   TOO_MANY_REQUESTS: {
     what: 'too many pending requests (the limit is {limit})',
     why: '',
