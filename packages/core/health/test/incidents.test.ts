@@ -187,3 +187,16 @@ test('an open incident says that its resources are back only while the status sh
   expect(recovery({ resources: [down, resource('ip')] })).toBeUndefined();
   expect(recovery({ resources: [resource('web', { maintenance: true }), resource('ip')] })).toBeUndefined();
 });
+
+test('a step of the recovery does not become the cause of an incident', () => {
+  const failures = [{ ...FAILURE, exitReason: 'bad' }];
+  const waiting = resource('web', {
+    ...STOPPED,
+    reason: 'waits for a probe',
+    reasonParts: { waiting: true },
+  });
+  const leader = new Leader().show({ failures, resources: [resource('web', STOPPED)] }, 15);
+  expect(leader.show({ resources: [waiting] }, 3).open).toMatchObject([
+    { cause: 'bad (start failed on n1)' },
+  ]);
+});

@@ -294,7 +294,12 @@ function withCurrentCause(entry: LedgerEntry, conditions: readonly Condition[]):
     incident.code === 'RESOURCE_DOWN' &&
     subjectsOf(conditions).resources.length < incident.resources.length &&
     problems.every(({ level }) => level === 'critical');
-  const explanation = explanationOf(conditions);
+  // A step of the recovery, such as a probe that a start waits for, has no next step and is not the outage's cause.
+  const isStuck = (condition: Condition) => condition.problems.some(({ help }) => help !== undefined);
+  const telling =
+    incident.code === 'RESOURCE_DOWN' && incident.cause !== null ? conditions.filter(isStuck) : conditions;
+  if (telling.length === 0) return entry;
+  const explanation = explanationOf(telling);
   // A cleanup removes the record of a failure, which remains the cause until there is another.
   if (explanation.cause === null && remedy?.arguments[1] === 'cleanup' && !isPartlyOver) return entry;
   const current = {
