@@ -170,7 +170,7 @@ function Review({
     );
   return (
     <>
-      <h2>Diff</h2>
+      <h2>Your changes</h2>
       {difference.length === 0 ? (
         <p class="quiet">Only the order or the internal IDs of objects change.</p>
       ) : (

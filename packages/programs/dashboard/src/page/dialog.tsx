@@ -18,12 +18,12 @@ export function Dialog({ title, notice, isStale, onClose, children }: DialogProp
   useEffect(() => {
     const opener = document.activeElement as HTMLElement;
     dialog.current?.showModal();
-    // A panel that was opened by its URL has no opener, and a suggested action's button goes with its problem.
+    // The opener may be gone: a row of the matrix is replaced when it changes its section, and a URL has no opener.
     return () =>
       void setTimeout(() => {
-        const target =
-          opener.matches('main *') && opener.isConnected ? opener : document.querySelector('main');
-        target?.focus({ preventScroll: true });
+        const row = document.querySelector<HTMLElement>(`.matrix [title="${CSS.escape(title)}"]`);
+        const target = opener.isConnected && opener.matches('main *') ? opener : row;
+        (target ?? document.querySelector('main'))?.focus({ preventScroll: true });
       });
   }, []);
   // Following a link in the panel replaces the element that has the focus.
