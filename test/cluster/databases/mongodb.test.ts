@@ -1,16 +1,12 @@
-// @module-tag soak
-// @module-tag slow
-
-import { randomBytes } from 'node:crypto';
-import { chownSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { MONGODB_DIRECTORY } from '../../../resource-agents/test/installed-mongodb.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
-import { run } from '../../harness/run-command.ts';
 import { pause, until } from '../../harness/timing.ts';
+import { CONFIGURATION, openMongodbNodes } from './fixtures/holdfast-mongodb.ts';
 
 const reason =
   namespacesSkipReason() ??
@@ -18,23 +14,6 @@ const reason =
 if (reason) console.warn(`MongoDB replica sets: skipped, ${reason}`);
 
 const CLIENT = join(import.meta.dirname, 'fixtures/mongodb-client.ts');
-const NOBODY = 65_534;
-const CONFIGURATION = `
-primitive mongo ocf:holdfast:mongodb params dbpath=/srv/mongo keyfile=/srv/key config=/srv/mongod.conf user=nobody \
-  tls_certificate=/srv/tls.pem tls_ca=/srv/tls.pem bindir=${MONGODB_DIRECTORY} \
-  op monitor interval=3s timeout=20s op start timeout=120s op stop timeout=60s
-clone mongo-set mongo
-`;
-/** The nodes share /tmp, and so would share the Unix socket. */
-const SETTINGS = `
-net: { unixDomainSocket: { enabled: false } }
-storage: { wiredTiger: { engineConfig: { cacheSizeGB: 0.25 } } }
-replication: { oplogSizeMB: 50 }
-setParameter: { shutdownTimeoutMillisForSignaledShutdown: 5000 }
-`;
-/** Creates one self-signed certificate for all servers and clients. */
-const CERTIFICATE = `openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /O=test/CN=db -keyout - \
-  -addext subjectAltName=DNS:m1,DNS:m2,DNS:m3,DNS:localhost`;
 const ENOUGH_WRITES = 30;
 
 describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
@@ -99,17 +78,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   }
 
   beforeAll(async () => {
-    await cluster.open(3, { stopTimeoutMs: 60_000 });
-    const pem = await run('sh', ['-c', CERTIFICATE]);
-    writeFileSync(certificate, pem);
-    // The key has several lines, as in the output of "openssl rand -base64 756".
-    const key = randomBytes(756).toString('base64').replace(/.{64}/g, '$&\n');
-    for (const { disk } of cluster.machines) {
-      for (const [name, text] of Object.entries({ key, 'tls.pem': pem, 'mongod.conf': SETTINGS })) {
-        writeFileSync(join(disk, name), text, { mode: 0o600 });
-        chownSync(join(disk, name), NOBODY, NOBODY);
-      }
-    }
+    writeFileSync(certificate, await openMongodbNodes(cluster));
   });
   afterAll(() => cluster.close());
   afterEach((context) => {
