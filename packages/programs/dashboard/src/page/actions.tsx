@@ -73,14 +73,17 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
   }, [isConfirming, mayConfirm]);
   const { isReadOnly, freshness } = cluster.state;
   const [database] = knowledge.kind === 'known' ? knowledge.databases : [];
+  const { procedure, isHeld } = database ?? {};
   useEffect(() => {
-    if (step.kind === 'doing' && isProcedure(step.action)) abandonFor({ kind: 'choosing' });
-  }, [database?.procedure?.startedAtMs]);
-  const shown = withProcedure(step, database?.procedure);
-  const isBusy = (shown.kind === 'doing' && isProcedure(shown.action)) || database?.isHeld === true;
+    // The server's report takes over from the request, and a preview from before the procedure is void.
+    if (isRunning(step) || (procedure && !procedure.result)) abandonFor({ kind: 'choosing' });
+  }, [procedure?.startedAtMs]);
+  const shown = withProcedure(step, procedure);
   // Without a current status nothing is offered, except that the survivor of a pair can end its loss of quorum.
   const isAllowed = (action: OperatorAction) =>
-    !isBusy && (freshness === 'live' || (freshness === 'minority' && action.kind === 'confirm'));
+    !isRunning(shown) &&
+    !(isHeld && isProcedure(action)) &&
+    (freshness === 'live' || (freshness === 'minority' && action.kind === 'confirm'));
   const run = (action: OperatorAction) => {
     // The button that has the focus is about to go.
     outcome.current?.focus();
@@ -118,6 +121,10 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
       </div>
     </>
   );
+}
+
+function isRunning(step: Step): boolean {
+  return step.kind === 'doing' && isProcedure(step.action);
 }
 
 /** The step to show. A procedure is the server's, so it is also shown after a reload and to other users. */

@@ -1,5 +1,6 @@
 import type { ClusterView, HistoryView, TimelineView } from '../view/cluster-view.ts';
 import type { OpenedConfiguration } from '../view/configuration-edit.ts';
+import type { FeedItem } from '../view/feed-item.ts';
 import type { ApiRoute, PostedPath } from '../view/routes.ts';
 import { type DataFreshness, type FreshnessInput, freshnessOf } from './data-freshness.ts';
 import { readStream } from './event-reader.ts';
@@ -160,21 +161,21 @@ export class LiveCluster {
   }
 
   #handleEvent(event: string, data: string): void {
-    const value = JSON.parse(data);
-    if (event === 'view' || event === 'stories') this.revision += 1;
-    if (event === 'refused') this.signOut(value.message);
-    else if (event === 'stories') this.#set({ history: value });
-    else if (event === 'timeline') this.#set({ timeline: value });
-    else if (event === 'view' || event === 'age') {
-      // Only these two events come from a node's status, so only they show that it responds.
-      const { problem: _, ...state } = this.#state;
-      const { cachedForMs = 0, ...view } = value;
-      this.#state = state;
-      this.#set({
-        heardMs: Date.now() - cachedForMs,
-        view: event === 'age' ? { ...state.view, ...view } : view,
-      });
-    } else this.#set(value);
+    const { kind, value } = { kind: event, value: JSON.parse(data) } as FeedItem;
+    if (kind === 'view' || kind === 'stories') this.revision += 1;
+    if (kind === 'refused') this.signOut(value.message);
+    else if (kind === 'stories') this.#set({ history: value });
+    else if (kind === 'timeline') this.#set({ timeline: value });
+    else if (kind === 'view') this.#setView(value, value.cachedForMs);
+    else if (kind !== 'age') this.#set(value);
+    else if (this.#state.view) this.#setView({ ...this.#state.view, ...value });
+  }
+
+  /** Only a status shows that a node responds. Other events may come from the server's cache. */
+  #setView(view: ClusterView, cachedForMs = 0): void {
+    const { problem: _, ...state } = this.#state;
+    this.#state = state;
+    this.#set({ heardMs: Date.now() - cachedForMs, view });
   }
 
   #set(change: Partial<LiveState>): void {

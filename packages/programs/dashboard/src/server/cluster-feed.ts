@@ -1,25 +1,12 @@
 import { type ControlClient, type ErrorCode, HoldfastError, type StatusReport } from '@holdfast/client';
-import type { ClusterView, HistoryView, TimelineView } from '../view/cluster-view.ts';
+import type { HistoryView } from '../view/cluster-view.ts';
+import type { FeedItem } from '../view/feed-item.ts';
 import { viewCluster } from '../view/view-cluster.ts';
 import { viewStories } from '../view/view-history.ts';
 import { errorText } from './error-text.ts';
 import { HistoryCache } from './history-cache.ts';
 import { SeenOutages } from './seen-outages.ts';
 import { requireWriteAccess } from './write-access.ts';
-
-/** An update for the dashboard clients. Each `kind` is the name of a server-sent event. */
-export type FeedItem =
-  /** `cachedForMs`: how long ago the node sent the status, if the view is replayed to a new client. */
-  | { readonly kind: 'view'; readonly value: ClusterView & { readonly cachedForMs?: number } }
-  /** The view is unchanged except for its age and the measurements of links. */
-  | { readonly kind: 'age'; readonly value: Pick<ClusterView, 'ageMs' | 'links'> }
-  | { readonly kind: 'stories'; readonly value: HistoryView }
-  | { readonly kind: 'access'; readonly value: { readonly isReadOnly: boolean } }
-  | { readonly kind: 'timeline'; readonly value: TimelineView }
-  /** No node is reachable. */
-  | { readonly kind: 'silent'; readonly value: { readonly problem: string } }
-  /** The cluster has denied this user access. No further items follow. */
-  | { readonly kind: 'refused'; readonly value: { readonly message: string } };
 
 export type FeedListener = (item: FeedItem) => void;
 

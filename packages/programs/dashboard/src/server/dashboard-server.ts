@@ -3,9 +3,10 @@ import { ControlClient, HoldfastError } from '@holdfast/client';
 import { actionArguments, commandText, parseAction, parseName } from '../actions/operator-action.ts';
 import type { Connection } from '../tasks/tasks.ts';
 import type { ActionResult } from '../view/action-result.ts';
+import type { FeedItem } from '../view/feed-item.ts';
 import type { ApiRoute } from '../view/routes.ts';
 import type { Authenticator, DashboardUser } from './authenticator.ts';
-import type { ClusterFeed, FeedItem } from './cluster-feed.ts';
+import type { ClusterFeed } from './cluster-feed.ts';
 import type { CommandRunner } from './command-runner.ts';
 import { EditSessions } from './edit-sessions.ts';
 import { errorText } from './error-text.ts';
@@ -231,12 +232,12 @@ export class DashboardServer {
     response.writeHead(200, { 'content-type': 'text/event-stream' });
     this.#streams.add(response);
     const keepAlive = setInterval(() => this.#write(response, ': here\n\n'), KEEP_ALIVE_MS);
-    const user = JSON.stringify({ user: dashboardUser.user, others: this.#options.others() });
-    this.#write(response, `event: visitor\ndata: ${user}\n\n`);
-    const unsubscribe = this.#options.feedOf(dashboardUser).subscribe(({ kind, value }: FeedItem) => {
+    const send = ({ kind, value }: FeedItem) => {
       this.#write(response, `event: ${kind}\ndata: ${JSON.stringify(value)}\n\n`);
       if (kind === 'refused') response.end();
-    });
+    };
+    send({ kind: 'visitor', value: { user: dashboardUser.user, others: this.#options.others() } });
+    const unsubscribe = this.#options.feedOf(dashboardUser).subscribe(send);
     response.once('close', () => {
       clearInterval(keepAlive);
       unsubscribe();

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ControlClient } from '@holdfast/client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { ClusterFeed, type FeedItem } from '../../src/server/cluster-feed.ts';
+import { ClusterFeed } from '../../src/server/cluster-feed.ts';
+import type { FeedItem } from '../../src/view/feed-item.ts';
 import { sampleStatus } from '../sample-status.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-feed-'));
@@ -43,6 +44,8 @@ it('switches to the next node when one goes down, and reports when none is left'
     members[at]?.closeAllConnections();
   };
   await expect.poll(received).toContain('n1');
+  // These nodes fail every read of the history, which is therefore unknown and not empty.
+  await expect.poll(() => items).toContainEqual({ kind: 'stories', value: { stories: null } });
   kill(0);
   await expect.poll(received).toContain('n2');
   expect(received()).not.toContain('silent');

@@ -105,3 +105,8 @@ it('offers no procedures without a replication record', async () => {
 it('tells a state that may not be read from a cluster without databases', async () => {
   expect(await read({ refusal: 'ACCESS_DENIED' })).toEqual({ databases: null });
 });
+
+it('gives no delay for a replica that reports none', async () => {
+  const { databases } = await read({ replica: { lagMs: undefined as never } });
+  expect(databases?.[0]?.instances[1]?.facts[0]).toBe('2.0 KB behind');
+});
