@@ -296,6 +296,46 @@ test('retries are folded into one entry', () => {
   expect(storiesOf(retries(5), { isFolded: false })).toHaveLength(5);
 });
 
+test('the retries of a fencing are one entry, which gives the last failure', () => {
+  const steps = [{ operation: 'stonith', resource: '', node: 'n2' }];
+  const retry = (number: number, causes: string[], fails: boolean) => {
+    const [atMs, transition] = [number * 30_000, `1.${number}`];
+    const run = {
+      target: 'n2',
+      device: 'ipmi',
+      action: 'reboot',
+      node: 'n1',
+      tookMs: 5,
+      output: 'no route',
+    } as const;
+    return [
+      event(atMs, 'transition', {
+        transition,
+        actions: 1,
+        causes,
+        causeTypes: causes.map(() => 'other'),
+        steps,
+      }),
+      ...(fails ? [event(atMs + 5, 'fence-run-ended', { ...run, ok: false })] : []),
+      ...(fails
+        ? [
+            event(atMs + 6, 'fencing-failed', {
+              target: 'n2',
+              reason: 'no route',
+            } as EventFields['fencing-failed']),
+          ]
+        : []),
+      ends(atMs + 9, transition),
+    ];
+  };
+  const events = [
+    retry(1, ['waiting', 'timer'], false),
+    retry(2, ['timer'], true),
+    retry(3, ['waiting'], false),
+  ];
+  expect(storiesOf(events.flat())).toMatchObject([{ id: '1.2', level: 'fault', repeats: 3, endMs: 90_009 }]);
+});
+
 test('a command is not listed as the cause of the recovery of another resource', () => {
   const stories = storiesOf([
     failed(done(0, 'monitor', 'n1', 'db'), { transition: null, intervalMs: 1000, rcCode: 7, targetRc: 0 }),

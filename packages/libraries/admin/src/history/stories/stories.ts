@@ -2,7 +2,7 @@ import { BUNDLE_PART_SUFFIX, resourceIdOf } from '@holdfast/model';
 import type { HistoryEvent } from '@holdfast/protocol';
 import { durationText } from '@holdfast/text';
 import { groupEvents } from './event-groups.ts';
-import { CLUSTER_EVENTS, isFault, isOperatorRequest, known } from './event-kinds.ts';
+import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, NODE_EVENTS } from './event-kinds.ts';
 import { oneElectionPerTerm, primaryEvents } from './event-order.ts';
 import { eventText, stopRemarkOf } from './event-text.ts';
 import { QuorumLosses } from './quorum-losses.ts';
@@ -76,9 +76,17 @@ function foldStories(occurrences: readonly Occurrence[]): Story[] {
     previousKey = key;
   }
   return runs.map((run) => {
-    const [first, latest] = [run[0] as Story, run.at(-1) as Story];
+    const [first, last] = [run[0] as Story, run.at(-1) as Story];
     if (run.length === 1) return first;
-    return { ...latest, atMs: first.atMs, events: run.flatMap(({ events }) => events), repeats: run.length };
+    // Among the retries of a fencing are transitions that only wait, and do not say why it fails.
+    const latest = run.findLast(({ level }) => level === 'fault') ?? last;
+    return {
+      ...latest,
+      atMs: first.atMs,
+      endMs: last.endMs,
+      events: run.flatMap(({ events }) => events),
+      repeats: run.length,
+    };
   });
 }
 
@@ -116,7 +124,26 @@ function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Oc
         typeof fields.resource === 'string' ? [resourceIdOf(fields.resource)] : [],
       );
   const keys = new Set([story.level, ...causeKeys, ...work]);
-  return { story, key: [...keys].sort().join('\n') };
+  const retried = triggers.length === 0 ? retriedFencing(events) : undefined;
+  return { story, key: retried ?? [...keys].sort().join('\n') };
+}
+
+/** Returns a key for an entry that only tries in vain to fence the same nodes, whatever has woken the cluster up. */
+function retriedFencing(events: readonly HistoryEvent[]): string | undefined {
+  const targets = events.flatMap((event) => {
+    const typed = known(event);
+    const steps = typed?.event === 'transition' ? typed.fields.steps : [];
+    return steps.flatMap(({ operation, node }) => (operation === 'stonith' ? node : []));
+  });
+  const isAttempt = ({ event, fields }: HistoryEvent) =>
+    event === 'fencing' || event === 'fencing-failed' || (event === 'fence-run-ended' && fields.ok === false);
+  const hasEffect = events.some(
+    (each) =>
+      each.event === 'operation-ended' ||
+      NODE_EVENTS.has(each.event) ||
+      (CLUSTER_EVENTS.has(each.event) && !isAttempt(each)),
+  );
+  return targets.length === 0 || hasEffect ? undefined : `fencing ${[...new Set(targets)].sort().join(' ')}`;
 }
 
 /** Returns the faults and requests of an entry. The loss of a node is not listed again if the node was the leader. */
