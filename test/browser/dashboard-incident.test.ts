@@ -9,6 +9,7 @@ import { type LoopbackCluster, startLoopbackCluster } from '../harness/loopback/
 import { ROOT } from '../harness/paths.ts';
 import { until } from '../harness/timing.ts';
 import { missingChromium } from './chromium.ts';
+import { postAsUser } from './dashboard-page.ts';
 import { openBrowser } from './open-browser.ts';
 
 const reason = missingChromium();
@@ -93,7 +94,9 @@ describe.skipIf(reason !== undefined)(
       const colorOf = (name: string) =>
         page.evaluate(`getComputedStyle([...document.querySelectorAll('.choices button')]
         .find((each) => each.textContent === '${name}')).color`);
-      expect(await colorOf('Fence')).not.toBe(await colorOf('Standby'));
+      expect(await colorOf('Fence')).not.toBe(await colorOf('Maintenance'));
+      // A standby would stop the services of this node.
+      expect(await colorOf('Standby')).toBe(await colorOf('Fence'));
       expect(await page.getByRole('button', { name: 'Confirm power-off' }).count()).toBe(0);
       await page.keyboard.press('Escape');
       await page.waitForURL(/#\/$/);
@@ -121,11 +124,10 @@ describe.skipIf(reason !== undefined)(
 
     it('refuses the confirmation to a viewer', SLOW, async () => {
       const other = await open('viewer', `#/node/${lost}`);
-      const confirm = await previewConfirmation(other);
-      const refusal = other.getByText(/user the-viewer may not/);
-      await confirm.or(refusal).first().waitFor();
-      if (await confirm.isVisible()) await confirm.click();
-      await refusal.first().waitFor();
+      await other.getByRole('dialog').getByText('Your role is read-only.').waitFor();
+      expect(await other.locator('button', { hasText: /Confirm power-off|Acknowledge/ }).count()).toBe(0);
+      const confirmation = { about: 'member', kind: 'confirm', name: lost, poweredOff: true, reason: 'seen' };
+      expect(await postAsUser(other, 'action', confirmation)).toMatch(/user the-viewer may not/);
       expect((await status()).nodes.find(({ name }) => name === lost)?.state).toBe('unclean');
       await other.close();
     });
@@ -168,6 +170,8 @@ describe.skipIf(reason !== undefined)(
         .waitFor({ state: 'attached' });
       await page.getByTitle(/^web on n\d: running/).waitFor();
       await photograph('recovered');
+      const entries = page.getByRole('region', { name: 'Recent history' }).locator('summary');
+      expect(await entries.filter({ hasText: `fencing of ${lost}` }).count()).toBeLessThanOrEqual(1);
       expect(complaints).toEqual([]);
     });
   },

@@ -11,6 +11,7 @@ import { type LoopbackCluster, startLoopbackCluster } from '../harness/loopback/
 import { ROOT } from '../harness/paths.ts';
 import { scaled, until } from '../harness/timing.ts';
 import { missingChromium } from './chromium.ts';
+import { checkWidths, PHONE, postAsUser } from './dashboard-page.ts';
 import { openBrowser } from './open-browser.ts';
 
 const reason = missingChromium();
@@ -210,7 +211,7 @@ describe.skipIf(reason !== undefined)(
       await page.getByRole('button', { name: 'Apply this change' }).waitFor();
       holdfast('resource', 'stop', 'spare');
       await page.getByRole('button', { name: 'Apply this change' }).click();
-      await page.getByRole('alert').getByText('was modified concurrently').waitFor();
+      await page.getByRole('alert').getByText('Someone else has changed the configuration').waitFor();
       await page.getByRole('button', { name: 'Overview' }).click();
       await page.locator('.matrix').getByRole('button', { name: 'spare', exact: true }).click();
       await page.getByRole('region', { name: 'Parameters' }).getByText('API_TOKEN=******').waitFor();
@@ -257,26 +258,30 @@ describe.skipIf(reason !== undefined)(
       await page.getByRole('button', { name: 'Sign in' }).click();
       await page.getByText('alice (viewer)').waitFor();
       await page.locator('.matrix').getByRole('button', { name: 'web', exact: true }).click();
-      await page.getByRole('button', { name: 'Stop', exact: true }).click();
-      await page.getByText(/user alice may not/).waitFor();
+      await page.getByRole('dialog').getByText('Your role is read-only.').waitFor();
+      expect(await page.getByRole('group', { name: 'Actions' }).count()).toBe(0);
+      await checkWidths(page, 'viewer');
+      const stop = { about: 'resource', kind: 'stop', name: 'web' };
+      expect(await postAsUser(page, 'action', stop)).toMatch(/user alice may not/);
       await page.keyboard.press('Escape');
       await page.getByRole('button', { name: 'Configuration' }).click();
       const field = page.getByLabel('Configuration text');
       await expect.poll(() => field.inputValue(), { timeout: STEP_MS }).toContain('"sleep ******');
-      await field.fill((await field.inputValue()).replace(/"sleep \*+\d+/, '"sleep 700'));
-      await page.getByRole('button', { name: 'Preview changes' }).click();
-      await page
-        .getByRole('alert')
-        .getByText(/user alice may not/)
-        .waitFor();
+      expect(await field.isEditable()).toBe(false);
+      expect(await page.getByRole('button', { name: 'Preview changes' }).count()).toBe(0);
+      expect(await postAsUser(page, 'configuration/preview', {})).toMatch(/user alice may not/);
       await page.getByRole('button', { name: 'Overview' }).click();
     });
 
     it('switches to another node when the node that serves it is lost', SLOW, async () => {
+      await page.setViewportSize(PHONE);
       await page.getByText('live from n1').waitFor();
       await page.getByRole('button', { name: /^n3 online/ }).waitFor();
+      await page.locator('.matrix').getByRole('button', { name: 'web', exact: true }).click();
       await killNode(cluster.record, 'n1');
       await page.getByText(/live from n[23]/).waitFor();
+      expect([addressOf(1), addressOf(2)].map((each) => `${each}/#/resource/web`)).toContain(page.url());
+      await page.getByRole('dialog').getByText('Your role is read-only.').waitFor();
     });
 
     it('signs a user out when the token is revoked', SLOW, async () => {
