@@ -122,7 +122,7 @@ describe.skipIf(reason !== undefined)(
       await dialog.getByText(`holdfast resource move web ${to}`, { exact: true }).waitFor();
       expect((await statusOfN2()).transition?.state).toBe('idle');
       await dialog.getByRole('button', { name: `Move web to ${to}` }).click();
-      await dialog.getByText(`web is running on ${to}`).waitFor();
+      await dialog.locator('.outcome').getByText(`web is running on ${to}`).waitFor();
       await page.keyboard.press('Escape');
       await dialog.waitFor({ state: 'detached' });
     });
@@ -132,7 +132,7 @@ describe.skipIf(reason !== undefined)(
       const dialog = page.getByRole('dialog');
       await dialog.getByRole('button', { name: 'Restart', exact: true }).click();
       await dialog.getByRole('button', { name: 'Restart visitors', exact: true }).click();
-      await dialog.getByText('visitors is running', { exact: true }).waitFor();
+      await dialog.locator('.outcome').getByText('visitors is running', { exact: true }).waitFor();
       await page.keyboard.press('Escape');
       await dialog.waitFor({ state: 'detached' });
     });
