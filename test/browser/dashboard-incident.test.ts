@@ -128,6 +128,8 @@ describe.skipIf(reason !== undefined)(
       expect(await other.locator('button', { hasText: /Confirm power-off|Acknowledge/ }).count()).toBe(0);
       const confirmation = { about: 'member', kind: 'confirm', name: lost, poweredOff: true, reason: 'seen' };
       expect(await postAsUser(other, 'action', confirmation)).toMatch(/user the-viewer may not/);
+      const restart = { about: 'resource', kind: 'rollingRestart', name: 'web' };
+      expect(await postAsUser(other, 'procedure', restart)).toMatch(/user the-viewer may not/);
       expect((await status()).nodes.find(({ name }) => name === lost)?.state).toBe('unclean');
       await other.close();
     });

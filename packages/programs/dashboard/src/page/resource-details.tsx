@@ -28,33 +28,35 @@ export function ResourceSections({ name, view, cluster, onChoose }: ResourceSect
           <Loaded reading={why}>{(lines) => lines.map((line) => <p key={line}>{plainText(line)}</p>)}</Loaded>
         </div>
       </section>
-      <Loaded reading={reading}>
-        {(details) => (
-          <>
-            <section aria-label="Constraints">
-              <h3>Constraints</h3>
-              {details.links.length === 0 ? (
-                <p class="quiet">None.</p>
-              ) : (
-                <ConstraintGraph
-                  name={name}
-                  links={details.links}
-                  opener={({ side, target }) => (side === 'place' ? undefined : open(target))}
-                />
-              )}
-              {details.constraints.length > 0 && (
-                <details>
-                  <summary>As text</summary>
-                  <pre>{details.constraints.join('\n')}</pre>
-                </details>
-              )}
-            </section>
-            <Parameters name={name} parameters={details.parameters} />
-            <Operations name={name} operations={details.operations} />
-            <Results results={details.results} />
-          </>
-        )}
-      </Loaded>
+      <section>
+        <Loaded reading={reading}>
+          {(details) => (
+            <>
+              <section aria-label="Constraints">
+                <h3>Constraints</h3>
+                {details.links.length === 0 ? (
+                  <p class="quiet">None.</p>
+                ) : (
+                  <ConstraintGraph
+                    name={name}
+                    links={details.links}
+                    opener={({ side, target }) => (side === 'place' ? undefined : open(target))}
+                  />
+                )}
+                {details.constraints.length > 0 && (
+                  <details>
+                    <summary>As text</summary>
+                    <pre>{details.constraints.join('\n')}</pre>
+                  </details>
+                )}
+              </section>
+              <Parameters name={name} parameters={details.parameters} />
+              <Operations name={name} operations={details.operations} />
+              <Results results={details.results} />
+            </>
+          )}
+        </Loaded>
+      </section>
     </>
   );
 }

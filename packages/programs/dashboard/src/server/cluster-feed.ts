@@ -6,7 +6,7 @@ import { viewStories } from '../view/view-history.ts';
 import { errorText } from './error-text.ts';
 import { HistoryCache } from './history-cache.ts';
 import { SeenOutages } from './seen-outages.ts';
-import { requireWriteAccess } from './write-access.ts';
+import { isReadOnly } from './write-access.ts';
 
 export type FeedListener = (item: FeedItem) => void;
 
@@ -139,14 +139,9 @@ export class ClusterFeed {
   }
 
   /** Without a verdict, the previous one stands. The daemon checks every action anyway. */
-  #checkAccess(client: ControlClient): Promise<void> {
-    const publish = (isReadOnly: boolean) => this.#publish({ kind: 'access', value: { isReadOnly } });
-    return requireWriteAccess(client).then(
-      () => publish(false),
-      (error: unknown) => {
-        if (error instanceof HoldfastError && error.code === 'ACCESS_DENIED') publish(true);
-      },
-    );
+  async #checkAccess(client: ControlClient): Promise<void> {
+    const verdict = await isReadOnly(client);
+    if (verdict !== undefined) this.#publish({ kind: 'access', value: { isReadOnly: verdict } });
   }
 
   #publishStatus(status: StatusReport, client: ControlClient): void {

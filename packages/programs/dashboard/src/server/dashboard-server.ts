@@ -14,7 +14,7 @@ import { Procedures } from './procedures.ts';
 import { SignInRateLimiter } from './sign-in-rate-limiter.ts';
 import type { StaticFile } from './static-files.ts';
 import type { TaskRunner } from './task-runner.ts';
-import { requireWriteAccess } from './write-access.ts';
+import { isReadOnly, requireWriteAccess } from './write-access.ts';
 
 /** Size limit of a request body. It is small because bodies contain only names and keys. */
 const LIMIT_BYTES = 8 * 1024;
@@ -120,9 +120,12 @@ export class DashboardServer {
       case 'POST /api/action':
         return respond((connection, body) => this.#run(connection, actionArguments(parseAction(body))));
       case 'POST /api/procedure':
-        return respond((connection, body) =>
-          this.#procedures.start(parseAction(body), environmentOf(connection)),
-        );
+        return respond(async (connection, body) => {
+          const client = new ControlClient(connection);
+          // The command would be refused only after its planning, and would keep others from starting one until then.
+          if (await isReadOnly(client)) await requireWriteAccess(client);
+          return this.#procedures.start(parseAction(body), environmentOf(connection));
+        });
       case 'POST /api/database/details':
         return respond(async (connection) =>
           this.#procedures.addTo(await this.#options.tasks.run('databaseDetails', connection, undefined)),
