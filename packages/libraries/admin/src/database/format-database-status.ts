@@ -61,7 +61,7 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
 
 /** Describes a database: its instances, the nodes that are safe to lose, and data lost in promotions. */
 export function describeDatabase(database: DatabaseView, nowMs: number): DatabaseDescription {
-  const { id, copies, record, replicaSet, unmonitored, safeToLose: safe } = database;
+  const { id, copies, record, replicaSet, unmonitored, heldUntil, safeToLose: safe } = database;
   const { obstacles } = rehearse(copies);
   const cramped = obstacles.filter(({ prevents }) => prevents === 'space');
   const alarm = (node: string, text: string): DatabaseLine => ({ text: `${node}: ${text}`, tone: 'alarm' });
@@ -73,6 +73,7 @@ export function describeDatabase(database: DatabaseView, nowMs: number): Databas
       .map((each) => alarm(each.node, obstacleText(each))),
     ...copies.flatMap((each) => replicaWarnings(each, copies).map((text) => alarm(each.node, text))),
     ...plain([
+      ...(heldUntil ? [`a db command is running or was killed; its constraints expire at ${heldUntil}`] : []),
       ...(database.blocked ? [`to continue on one disk: holdfast ${oneDiskCommand(id).join(' ')}`] : []),
       ...(unmonitored
         ? [`in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]
@@ -114,9 +115,10 @@ function votesText({ name, voters, majority, available }: ReplicaSetState): stri
 
 function rowOf(report: CopyReport, nowMs: number): InstanceRow {
   const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs } = report;
-  const delay = `${((lagMs ?? 0) / 1000).toFixed(1)} s behind`;
-  const delayAlone = lagMs !== undefined ? delay : '';
-  const behind = lag === undefined || report.applying ? delayAlone : `${amountText(lag, unit)}, ${delay}`;
+  const behind = [
+    lag === undefined || report.applying ? '' : amountText(lag, unit),
+    lagMs === undefined ? '' : `${(lagMs / 1000).toFixed(1)} s`,
+  ].filter((each) => each !== '');
   const notes = [
     upstream && role !== 'building' ? `replicating from ${upstream}` : '',
     role === 'building' && upstream ? `copying data from ${upstream}` : '',
@@ -131,7 +133,7 @@ function rowOf(report: CopyReport, nowMs: number): InstanceRow {
     node,
     role: report.replicaSet?.state ?? role,
     position: shown ? positionText(shown) : undefined,
-    behind,
+    behind: behind.length === 0 ? '' : `${behind.join(', ')} behind`,
     notes: notes.filter((each) => each !== '').join('; '),
     isPrimary: role === 'primary',
   };

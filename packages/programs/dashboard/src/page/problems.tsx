@@ -83,7 +83,7 @@ export function ProblemLine({
   readonly problem: ProblemView | IncidentView;
   readonly isInPanel?: boolean;
 }) {
-  const { level, text, sinceMs, atMs, cause, condition, help: command, deed: action } = problem;
+  const { level, text, sinceMs, atMs, cause, condition, help: command, action } = problem;
   const timeMs = sinceMs ?? atMs;
   return (
     <li class={level}>
@@ -97,7 +97,7 @@ export function ProblemLine({
       {condition !== undefined && <p>{condition}</p>}
       {command !== undefined && (
         <Command text={command}>
-          {action && (
+          {action && !cluster.state.isReadOnly && (
             <button
               type="button"
               class={isDisruptive(action) ? 'small hard' : 'small'}

@@ -1,5 +1,6 @@
 import {
   type FenceReport,
+  type Incident,
   type NodeReport,
   type Remedy,
   type StatusReport,
@@ -11,6 +12,7 @@ import {
   isCoveredBy,
   nodeProblems,
   type Problem,
+  recoveryOf,
   resourceProblems,
   sentenceOf,
 } from '@holdfast/health';
@@ -56,18 +58,29 @@ export function viewFailures(status: StatusReport): Map<string, Pick<ResourceVie
 export function viewIncidents(status: StatusReport): IncidentView[] {
   return (status.incidents ?? [])
     .toSorted((one, other) => Number(other.severity === 'critical') - Number(one.severity === 'critical'))
-    .map(({ id, code, severity, summary, cause, help, remedy, sinceMs, acknowledged }) => ({
-      id,
-      ...(acknowledged && { acknowledged }),
-      level: severity,
-      text: summary,
-      sinceMs,
-      ...(cause === null ? {} : { cause }),
-      ...viewHelp(help ?? undefined, remedy),
-      ...viewAction(remedy, status),
-      ...viewRunbook(code),
-      ...(code === 'FENCING_FAILED' ? { reportedBy: 'fencing' } : {}),
-    }));
+    .map((incident) => viewIncident(incident, status));
+}
+
+function viewIncident(incident: Incident, status: StatusReport): IncidentView {
+  const { id, code, severity, summary, cause, help, remedy, sinceMs, acknowledged } = incident;
+  const common = {
+    id,
+    ...(acknowledged && { acknowledged }),
+    level: severity,
+    sinceMs,
+    ...viewRunbook(code),
+  };
+  const recovery = recoveryOf(incident, status);
+  if (recovery !== undefined)
+    return { ...common, text: recovery, cause: `Before: ${[summary, cause].filter(Boolean).join(': ')}` };
+  return {
+    ...common,
+    text: summary,
+    ...(cause === null ? {} : { cause }),
+    ...viewHelp(help ?? undefined, remedy),
+    ...viewAction(remedy, status),
+    ...(code === 'FENCING_FAILED' ? { reportedBy: 'fencing' } : {}),
+  };
 }
 
 /** Returns the link to the runbook that the command line and the alerts name for a code. */
@@ -87,14 +100,14 @@ function viewHelp(help = '', remedy: Remedy | undefined): Pick<ProblemView, 'con
  * A remedy with a precondition gets no button, because the operator must check something first. The confirmation of a
  * lost node is the exception: its form asks for that check.
  */
-function viewAction(remedy: Remedy | undefined, status: StatusReport): Pick<ProblemView, 'deed'> {
+function viewAction(remedy: Remedy | undefined, status: StatusReport): Pick<ProblemView, 'action'> {
   const action = remedy && actionForArguments(remedy.arguments);
   // An incident keeps its remedy for a while after the node has been fenced, and when the quorum is lost.
   const isOffered =
     action?.kind === 'confirm'
       ? status.nodes.some((node) => node.name === action.name && awaitsConfirmation(node, status))
       : remedy?.precondition === undefined;
-  return isOffered && action ? { deed: action } : {};
+  return isOffered && action ? { action } : {};
 }
 
 /** Returns whether the status suggests `node confirm` for a node. Without quorum, only a tie of two can be ended so. */

@@ -9,7 +9,6 @@ import { ClusterFeed } from '../../src/server/cluster-feed.ts';
 import { CommandRunner } from '../../src/server/command-runner.ts';
 import { limitConnections } from '../../src/server/connection-limits.ts';
 import { DashboardServer } from '../../src/server/dashboard-server.ts';
-import { TaskRunner } from '../../src/server/task-runner.ts';
 
 let server: Server;
 let port = 0;
@@ -26,7 +25,7 @@ beforeAll(async () => {
     }),
     // /bin/echo prints the arguments of each command instead of running it.
     runner: new CommandRunner({ program: '/bin/echo' }),
-    tasks: new TaskRunner(new URL('file:///nowhere')),
+    tasks: { run: async () => ({ databases: [{ id: 'pg' }] }) as never },
     feedOf: () => feed,
     isOwnHost: (host) => host === `127.0.0.1:${port}`,
     others: () => [],
@@ -81,14 +80,17 @@ describe('a request to the dashboard whose body is still to come', () => {
     return code;
   }
 
-  it.each(['session', 'forecast', 'deed', 'resource/why', 'resource/details', 'configuration/open'])(
+  it.each(['session', 'forecast', 'action', 'resource/why', 'resource/details', 'configuration/open'])(
     'is refused by /api/%s if it is too large',
     async (path) => expect(await refusalOf(`/api/${path}`, 100_000)).toBe('REQUEST_TOO_LARGE'),
   );
 
-  it.each(['preview', 'apply'])('is refused by %s unless the daemon confirms write access', async (path) => {
-    expect(await refusalOf(`/api/configuration/${path}`, 100_000)).toBe('NOT_CONNECTED');
-  });
+  it.each(['draft', 'merge', 'preview', 'apply'])(
+    'is refused by %s unless the daemon confirms write access',
+    async (path) => {
+      expect(await refusalOf(`/api/configuration/${path}`, 100_000)).toBe('NOT_CONNECTED');
+    },
+  );
 });
 
 describe('the dashboard server', () => {
@@ -106,11 +108,11 @@ describe('the dashboard server', () => {
     const key = await signedIn();
     const action = { about: 'resource', kind: 'stop', name: 'web' };
     const foreign = { ...key, origin: 'https://evil.example' };
-    expect((await send('POST /api/deed', foreign, action)).status).toBe(403);
-    expect((await send('POST /api/deed', { ...key, 'sec-fetch-site': 'cross-site' }, action)).status).toBe(
+    expect((await send('POST /api/action', foreign, action)).status).toBe(403);
+    expect((await send('POST /api/action', { ...key, 'sec-fetch-site': 'cross-site' }, action)).status).toBe(
       403,
     );
-    expect((await send('POST /api/deed', {}, action)).status).toBe(401);
+    expect((await send('POST /api/action', {}, action)).status).toBe(401);
   });
 
   it('runs the command line that the dashboard shows, with --dry-run for a preview', async () => {
@@ -123,7 +125,7 @@ describe('the dashboard server', () => {
       lines: ["resource move it's n2 --dry-run"],
       complaints: [],
     });
-    expect(JSON.parse((await send('POST /api/deed', key, action)).text).lines).toEqual([
+    expect(JSON.parse((await send('POST /api/action', key, action)).text).lines).toEqual([
       "resource move it's n2",
     ]);
   });
@@ -132,19 +134,20 @@ describe('the dashboard server', () => {
     [{ kind: 'rollingRestart' }, 'db restart pg'],
     [{ kind: 'switchover' }, 'db switchover pg'],
     [{ kind: 'switchover', to: 'n2' }, 'db switchover pg --to n2'],
-  ])('previews and streams %j as `%s`', async (fields, line) => {
+  ])('previews and starts %j as `%s`', async (fields, line) => {
     const key = await signedIn();
     const action = { about: 'resource', name: 'pg', ...fields };
     expect(JSON.parse((await send('POST /api/forecast', key, action)).text).lines).toEqual([
       `${line} --dry-run`,
     ]);
-    const result = { command: `holdfast ${line}`, ok: true, lines: [line], complaints: [] };
-    expect((await send('POST /api/procedure', key, action)).text).toBe(
-      `event: line\ndata: "${line}"\n\nevent: result\ndata: ${JSON.stringify(result)}\n\n`,
-    );
+    expect(JSON.parse((await send('POST /api/procedure', key, action)).text)).toMatchObject({ action });
+    const reported = async () =>
+      JSON.parse((await send('POST /api/database/details', key, {})).text).databases[0];
+    const result = { ok: true, lines: [line], complaints: [] };
+    await expect.poll(reported).toMatchObject({ procedure: { action, lines: [line], result } });
   });
 
-  it.each([{ kind: 'stop' }, { kind: 'switchover', to: '--json' }])('does not stream %j', async (fields) => {
+  it.each([{ kind: 'stop' }, { kind: 'switchover', to: '--json' }])('does not start %j', async (fields) => {
     const action = { about: 'resource', name: 'pg', ...fields };
     expect((await send('POST /api/procedure', await signedIn(), action)).status).toBe(400);
   });
@@ -157,7 +160,7 @@ describe('the dashboard server', () => {
     { about: 'resource', kind: 'move', name: 'web', to: '-f' },
     null,
   ])('rejects an invalid action: %j', async (action) => {
-    expect((await send('POST /api/deed', await signedIn(), action)).status).toBe(400);
+    expect((await send('POST /api/action', await signedIn(), action)).status).toBe(400);
   });
 
   it.each([
@@ -166,6 +169,8 @@ describe('the dashboard server', () => {
     'database/details',
     'procedure',
     'configuration/open',
+    'configuration/draft',
+    'configuration/merge',
     'configuration/preview',
     'configuration/apply',
   ])('requires a sign-in for %s', async (route) => {
@@ -184,6 +189,6 @@ describe('the dashboard server', () => {
     expect(statuses.slice(0, 3)).toEqual([401, 401, 401]);
     expect(statuses.at(-1)).toBe(429);
     expect((await send('GET /api/nothing', key)).status).toBe(404);
-    expect((await send('POST /api/deed', key, { about: 'nothing' })).status).toBe(400);
+    expect((await send('POST /api/action', key, { about: 'nothing' })).status).toBe(400);
   });
 });
