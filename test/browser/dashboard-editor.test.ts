@@ -100,5 +100,24 @@ describe.skipIf(reason)("the dashboard's editor", () => {
       expect(await hasFocusOn(page, '.review')).toBe(true);
       expect(await holdfast(`configure show ${id}`)).toMatch(/-2.*API_TOKEN=hunter22.*priority=7/s);
     });
+
+    it.each([
+      ['location near \\\n  nothing 5: n1', 'nothing'],
+      ['primitive typo ocf:holdfast:vip params ip=192.0.2.1 \\\n  op monitor interval=10x', '"10x"'],
+      ['primitive typo \\\n  ocf:holdfast:vipp', 'typo: agent ocf:holdfast:vipp is not installed'],
+      [
+        'primitive typo ocf:holdfast:vip params ip=192.0.2.1 \\\n  nicc=eth0',
+        'typo: nicc: no such parameter',
+      ],
+    ])('marks the line that has the mistake in %j', async (statement, message) => {
+      await holds(id);
+      const text = await field().inputValue();
+      await field().fill(`${statement}\n${text}`);
+      await click('Preview changes');
+      await page.getByRole('alert').getByText(message).waitFor();
+      expect(await page.getByRole('alert').textContent()).not.toMatch(/\?[:;]/);
+      await expect.poll(() => page.locator('.editor mark').textContent()).toMatch(/^2\s*$/);
+      await field().fill(text);
+    });
   });
 });

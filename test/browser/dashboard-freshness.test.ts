@@ -91,8 +91,37 @@ describe.skipIf(reason)('what the dashboard says is true', () => {
     expect([await standbyClass(second), await standbyClass(first)]).toEqual(['hard', null]);
   });
 
+  it('does not predict just after an election that a standby moves nothing', async () => {
+    const { leader, term, resources } = await status();
+    const active = resources.find(({ id }) => id === 'web')?.nodes[0];
+    await onBoth((page) => show(page, `#/node/${active}`));
+    const other = new ControlClient({ socketPath: cluster.machine(leader === 'n2' ? 'n3' : 'n2').socket });
+    const pid = cluster.supervisor.pidOf(leader ?? '') ?? Number.NaN;
+    process.kill(pid, 'SIGSTOP');
+    await until('an election', 20_000, async () => (await other.status()).term > term).finally(() =>
+      process.kill(pid, 'SIGCONT'),
+    );
+    await onBoth(async (page) => {
+      await button(page, 'Standby').click();
+      await page.getByText(new RegExp(`web stops on ${active}|cannot be predicted`)).waitFor();
+      await show(page, '#/');
+    });
+    await holdfast('status', '--wait', 'well');
+  });
+
+  it('says why the second member of a stopped group would not start', async () => {
+    await holdfast('resource', 'stop', 'site');
+    await onBoth(async (page) => {
+      await show(page, '#/resource/web');
+      await button(page, 'Start').click();
+      await page.getByText('web does not start on any node: must run with').waitFor();
+      await show(page, '#/');
+    });
+    await holdfast('resource', 'start', 'site');
+  });
+
   it('follows a change that moves nothing', async () => {
-    await show(desktop, '#/resource/web');
+    await onBoth((page) => show(page, '#/resource/web'));
     const mention = (page: Page) =>
       region(page, 'Placement')
         .getByText(/cli-prefer/)
