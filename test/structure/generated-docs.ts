@@ -174,7 +174,8 @@ The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) li
 Most commands that change where or whether resources run accept the flags below, and say so in their sections.
 The others, such as \`ticket\` and \`cluster remove\`, accept only the flags that their sections list.
 
-- \`--dry-run\`: Change nothing, and show what would stop, start or be fenced.
+- \`--dry-run\`: Change nothing, and show what would stop, start or be fenced. If a node has not reported its resources, as just after
+  an election, the command says that the effects cannot be predicted.
 - \`--ask\`: For scripts. Refuse a change that fences a node or stops a resource for longer than a restart, unless \`--yes\` is given. On a
   terminal the command always asks for confirmation of such a change, except for the resources named in \`resource stop\`.
 - \`--yes\`: Do not ask for that confirmation.

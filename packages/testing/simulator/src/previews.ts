@@ -57,7 +57,7 @@ export function runPreviews(options: PreviewSeedOptions): SeedResult {
   return scenario.result(seed);
 }
 
-/** Each service ranks all hosts, so that a placement follows from the configuration and not from the order of events. */
+/** Each service ranks all hosts, so that a placement does not depend on the order of events. */
 function withRankedServices(drawn: ClusterDesign): ClusterDesign {
   const { hostNames } = drawn;
   const ranks = SERVICES.flatMap((id, first) =>
