@@ -8,6 +8,9 @@ import { PLACEHOLDER } from './secret-placeholders.ts';
 type Statements = ReadonlyMap<string, string>;
 type Merge = Pick<MergedEdit, 'draft' | 'difference' | 'overlaps'>;
 
+/** The keywords that decide what the attributes after them mean. */
+const CLAUSES = ['params', 'meta', 'utilization', 'attributes', 'op', 'op_params', 'op_meta', 'rule'];
+
 /** Reads the configuration again, and carries an edit of an earlier text over to it. @throws HoldfastError */
 export async function mergeEdit(
   client: ControlClient,
@@ -69,7 +72,7 @@ function nameOf(statement: string): string {
   return keyword === 'fencing_topology' || id.includes('=') ? keyword : `${keyword} ${id}`;
 }
 
-/** Combines two changes of one statement. Returns undefined unless one of them ends before the other begins. */
+/** Combines two changes of one statement. Returns undefined if they overlap, or one would alter the other's meaning. */
 function mergeWords(original: string, one: string, other: string): string | undefined {
   const wordsOf = (text: string) => text.split(/(?<=\S)(?=\s)/);
   const words = wordsOf(original);
@@ -81,12 +84,42 @@ function mergeWords(original: string, one: string, other: string): string | unde
     return { start, end: words.length - kept, added: changed.slice(start, changed.length - kept) };
   };
   const [a, b] = [changeOf(wordsOf(one)), changeOf(wordsOf(other))];
-  const [first, second] = a.start < b.start ? [a, b] : [b, a];
-  if (first.start === second.start || first.end > second.start) return undefined;
-  const between = words.slice(first.end, second.start);
-  return [words.slice(0, first.start), first.added, between, second.added, words.slice(second.end)]
-    .flat()
-    .join('');
+  // The order of two insertions in one place matters for the members of a group, but not for attributes.
+  const addsAttributes = ({ start, end, added }: typeof a) => start === end && added.join('').includes('=');
+  if (a.start === b.start && !(addsAttributes(a) && addsAttributes(b))) return undefined;
+  const joined = (first: typeof a, second: typeof a) => {
+    if (first.end > second.start) return undefined;
+    const between = words.slice(first.end, second.start);
+    const parts = [words.slice(0, first.start), first.added, between, second.added, words.slice(second.end)];
+    const text = parts.flat().join('');
+    return keepsAttributes(text, original, [one, other]) ? text : undefined;
+  };
+  return joined(a, b) ?? joined(b, a);
+}
+
+/** Returns whether a merge has each attribute that a side has changed, in the same clause and with the same values. */
+function keepsAttributes(merged: string, original: string, sides: readonly string[]): boolean {
+  const [is, was, changed] = [attributesOf(merged), attributesOf(original), sides.map(attributesOf)];
+  return [is, was, ...changed]
+    .flatMap((each) => [...each.keys()])
+    .every((key) => {
+      const wanted = changed.map((each) => each.get(key)).filter((value) => value !== was.get(key));
+      return (wanted.length > 0 ? wanted : [was.get(key)]).every((value) => value === is.get(key));
+    });
+}
+
+/** Returns the values in a statement by their clause and name, such as `op stop timeout`. */
+function attributesOf(statement: string): Map<string, string> {
+  const attributes = new Map<string, string>();
+  const words = statement.replace(/^\s*#.*/gm, '').match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|[^\s\\])+/g) ?? [];
+  let clause = '';
+  for (const [at, word] of words.entries()) {
+    if (CLAUSES.includes(word)) clause = word === 'op' ? `op ${words[at + 1]}` : word;
+    if (!word.includes('=')) continue;
+    const key = `${clause} ${word.slice(0, word.indexOf('='))}`;
+    attributes.set(key, `${attributes.get(key) ?? ''} ${word}`);
+  }
+  return attributes;
 }
 
 /**
