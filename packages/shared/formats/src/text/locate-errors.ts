@@ -58,14 +58,32 @@ function statementsOf({ name: source, text }: SourceText): Passage[] {
   });
 }
 
+/** Returns the elements that have an id. Their lines keep only the values of attributes, in their columns. */
 function elementsOf({ name: source, text }: SourceText): Passage[] {
-  return text.split('\n').flatMap((written, at) =>
-    [...written.matchAll(/<(?!\w+_ref\b)\w+\s[^<>]*?(?<![\w-])id=["']([^"']+)/g)].map(({ 1: id, index }) => ({
-      id,
-      start: { ...(source !== undefined && { source }), line: at + 1, column: index + 1 },
-      lines: [],
-    })),
-  );
+  const blank = (part: string) => part.replace(/[^\n]/g, ' ');
+  const xml = text.replace(/<!--.*?(?:-->|$)/gs, blank);
+  const values = xml.replace(/(=\s*(?:"[^"<]*"|'[^'<]*'))|[^\n=]+/g, (part, value) => value ?? blank(part));
+  const lines = values.split('\n');
+  const passages: Passage[] = [];
+  const open: { readonly id: string | undefined; readonly start: TextPosition }[] = [];
+  let [line, lineStart] = [1, 0];
+  const positionAt = (offset: number): TextPosition => {
+    for (; lineStart + (lines[line - 1]?.length ?? 0) < offset; line++)
+      lineStart += (lines[line - 1]?.length ?? 0) + 1;
+    return { ...(source !== undefined && { source }), line, column: offset - lineStart + 1 };
+  };
+  for (const { 0: tag, index } of xml.matchAll(/<\/?\w(?:"[^"<]*"|'[^'<]*'|[^<>"'])*>/g)) {
+    const isEnd = tag.startsWith('</');
+    const id = /^<\w+_ref\b/.test(tag) ? undefined : /\sid\s*=\s*["']([^"']+)/.exec(tag)?.[1];
+    if (!isEnd) open.push({ id, start: positionAt(index) });
+    const element = isEnd || tag.endsWith('/>') ? open.pop() : undefined;
+    if (element?.id === undefined) continue;
+    const end = positionAt(index + tag.length);
+    // A single line may hold other elements, even the whole document.
+    const isShared = end.line === element.start.line;
+    passages.push({ ...element, lines: isShared ? [] : lines.slice(element.start.line - 1, end.line) });
+  }
+  return passages;
 }
 
 /** A statement may have many lines, so this looks in it for a word that the description quotes or repeats. */
