@@ -28,5 +28,16 @@ export function whyUnsettled(
     return resources.includes(resource) ? `the cluster has yet to act on ${resource}` : undefined;
   // Any other block is a wait for the next attempt, such as another fencing.
   const isRefusing = state === 'blocked' && warningsOf(status).some(({ code }) => code === 'START_REFUSED');
-  return state === 'idle' || isRefusing ? undefined : `the cluster is ${state}`;
+  return state === 'idle' || isRefusing ? undefined : whyBusy(status);
+}
+
+const MAX_NAMED = 3;
+
+function whyBusy({ transition, waits: [wait] = [] }: StatusReport): string {
+  if (wait) return `the cluster waits for ${wait.awaited}, because ${wait.reason}`;
+  if (transition?.state === 'blocked') return 'the cluster is blocked';
+  const { resources = [] } = transition ?? {};
+  if (resources.length === 0) return 'a transition is in progress';
+  const more = resources.length > MAX_NAMED ? ` and ${resources.length - MAX_NAMED} more` : '';
+  return `the cluster has yet to act on ${resources.slice(0, MAX_NAMED).join(', ')}${more}`;
 }
