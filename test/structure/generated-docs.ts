@@ -177,6 +177,7 @@ The others, such as \`ticket\` and \`cluster remove\`, accept only the flags tha
 - \`--dry-run\`: Change nothing, and show what would stop, start or be fenced.
 - \`--ask\`: For scripts. Refuse a change that fences a node or stops a resource for longer than a restart, unless \`--yes\` is given. On a
   terminal the command always asks for confirmation of such a change, except for the resources named in \`resource stop\`.
+  It also asks if a missing report prevents the prediction.
 - \`--yes\`: Do not ask for that confirmation.
 - \`--accept COST,...\`: For configuration changes. [Consent](databases.md#consent-to-planned-work) to what the change costs a database.
 - \`--force\`: For configuration changes. Turn the errors of agent validation, such as an unknown parameter, into warnings.

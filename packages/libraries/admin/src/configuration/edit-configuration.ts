@@ -24,7 +24,7 @@ import { COST_KINDS, type CostKind } from '@holdfast/replication';
 import { checkChange } from '../check/check-change.ts';
 import { acceptance } from '../database/change-costs.ts';
 import type { DisplayReader } from '../reading/display-reader.ts';
-import { previewChange } from './change-preview.ts';
+import { planChange, previewChange } from './change-preview.ts';
 import { configuredImages, neededImages } from './needed-images.ts';
 import { pullImages } from './pull-images.ts';
 import { resolveHostNames } from './resolve-host-names.ts';
@@ -47,8 +47,9 @@ export interface CommitOptions {
   /**
    * Callback that receives the predicted actions (undefined if the cluster cannot predict them) before the change is
    * applied, and throws to cancel it. Without it, only a dry run computes a preview.
+   * @param unreported the nodes whose missing reports have prevented a prediction
    */
-  readonly consent?: (plan: TransitionPreview | undefined) => Promise<void>;
+  readonly consent?: (plan: TransitionPreview | undefined, unreported?: readonly string[]) => Promise<void>;
   /** Whether the user agrees to delete running resources, the last fence device or the last alert. @default false */
   readonly allowDeletion?: boolean;
   /** Asks for that consent, in place of `consent`, and throws to cancel the change. */
@@ -243,7 +244,10 @@ async function checkAndSend(
         showsEffects: false,
       })
     : needsVerdict && (await send({ check: level, dryRun: true, allowDeletion: true }));
-  const { plan, unreported, deletes } = verdict || {};
+  const { plan: given, unreported, deletes } = verdict || {};
+  // A daemon of 0.13.0 sends no plan.
+  const lacksPlan = !given && !unreported && !isLocal && isChecked && (dryRun || consent !== undefined);
+  const plan = lacksPlan ? await planChange(client, json) : given;
   const harm = options.allowDeletion ? undefined : deletes;
   const isAsked = harm !== undefined && confirmDeletion !== undefined && !dryRun;
   if (verdict) {
@@ -255,7 +259,7 @@ async function checkAndSend(
     if (harm !== undefined && !isAsked) warn([`the change deletes ${harm}`]);
   }
   if (dryRun) return { warnings, ...(plan && { plan }), ...(unreported && { unreported }) };
-  await (isAsked ? confirmDeletion(harm, plan) : consent?.(plan));
+  await (isAsked ? confirmDeletion(harm, plan) : consent?.(plan, unreported));
   if (hasImages) warn(await pullNewImages(client, json, { before, after }, options));
   const answer = await send({
     check: verdict ? 'none' : level,

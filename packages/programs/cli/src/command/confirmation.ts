@@ -1,7 +1,8 @@
 import { createInterface } from 'node:readline/promises';
 import type { CommitOptions } from '@holdfast/admin';
+import { listed } from '@holdfast/health';
 import { HoldfastError } from '@holdfast/model';
-import type { PreviewStep, TransitionPreview } from '@holdfast/what-if';
+import type { PreviewStep } from '@holdfast/what-if';
 
 export interface ConsentOptions {
   /** Whether `--ask` was given, which requires confirmation even without a terminal. */
@@ -42,20 +43,26 @@ export function consentFor({
   yes,
   isIntended = () => false,
   confirm: prompt = confirm,
-}: ConsentOptions): ((plan: TransitionPreview | undefined) => Promise<void>) | undefined {
+}: ConsentOptions): CommitOptions['consent'] {
   if (yes || (!ask && !isTerminal())) return undefined;
-  return async (plan) => {
-    if (plan === undefined && !ask) return;
+  return async (plan, unreported = []) => {
+    if (plan === undefined && !ask && unreported.length === 0) return;
     const hurts = plan?.steps.filter((step) => step.hurts && (ask || !isIntended(step))) ?? [];
     if (plan !== undefined && hurts.length === 0) return;
     const { previewLines: planLines } = await import('@holdfast/what-if');
     // If a node will be fenced, show all steps, including those that only move its services.
     const isFencing = hurts.some(({ kind }) => kind === 'fence');
-    const lines = plan ? planLines({ steps: hurts }) : ['the effects of this change cannot be predicted'];
+    const lines = plan ? planLines({ steps: hurts }) : [unpredictable(unreported)];
     const shown = plan && isFencing ? planLines(plan) : lines;
     if (!isTerminal() || !(await prompt(`${shown.join('\n')}\nContinue?`)))
       throw new HoldfastError('NOT_CONFIRMED', { problem: lines.join('; ') });
   };
+}
+
+/** Says that a change has no preview, and whose missing reports are the cause. */
+export function unpredictable(unreported: readonly string[]): string {
+  const cause = unreported.length > 0 ? ` without a report from ${listed(unreported)}` : '';
+  return `the effects of this change cannot be predicted${cause}`;
 }
 
 /** Returns the options that decide on deleting running resources, the last fence device or the last alert. */

@@ -13,7 +13,7 @@ import type { ClusterInformation, RevisionedConfiguration } from '@holdfast/mode
 import type { CostKind } from '@holdfast/replication';
 import { previewLines, type TransitionPreview } from '@holdfast/what-if';
 import { Flags } from '@oclif/core';
-import { consentFor } from './confirmation.ts';
+import { consentFor, unpredictable } from './confirmation.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
 
 /** Flags shared by all commands that can start, stop or move resources. */
@@ -54,8 +54,7 @@ export abstract class PreviewableCommand extends HoldfastCommand {
   }
 
   protected printPreview(plan: TransitionPreview | undefined, unreported: readonly string[] = []): void {
-    const cause = unreported.length > 0 ? ` without a report from ${listed(unreported)}` : '';
-    if (plan === undefined) this.printLines(`the effects of this change cannot be predicted${cause}`);
+    if (plan === undefined) this.printLines(unpredictable(unreported));
     else if (plan.steps.length === 0) this.printLines('no resources would stop, start or move');
     else this.printLines('expected effects:', ...previewLines(plan).map((line) => `  ${line}`));
   }
@@ -117,15 +116,17 @@ export abstract class PreviewableCommand extends HoldfastCommand {
   ): Promise<boolean> {
     const consent = this.fileOf(flags) ? undefined : consentFor(flags);
     if (!flags['dry-run'] && consent === undefined) return true;
-    const preview = await this.predict(flags, () => previewChange(this.client(flags)));
+    const partial = await this.predict(flags, () => awaitReports(this.client(flags)));
+    const unreported = partial?.unreported ?? [];
+    const preview = unreported.length === 0 ? partial : undefined;
     const caused = preview && (await planBetween({ now: preview.now, after: await simulate(preview.now) }));
     const plan = caused && { steps: [...own, ...caused.steps] };
     if (!flags['dry-run']) {
-      await consent?.(plan);
+      await consent?.(plan, unreported);
       return true;
     }
     this.printLines('dry run: nothing was changed');
-    this.printPreview(plan);
+    this.printPreview(plan, unreported);
     return false;
   }
 }

@@ -7,9 +7,12 @@ export abstract class TraceCommand extends EditCommand {
   protected override commitOptions(flags: ChangeFlags): CommitOptions {
     const options = super.commitOptions(flags);
     if (this.fileOf(flags)) return options;
-    const consent = async (plan: TransitionPreview | undefined): Promise<void> => {
-      if (plan === undefined || !options.consent) this.printPreview(plan);
-      await options.consent?.(plan && { steps: plan.steps.map((step) => ({ ...step, hurts: true })) });
+    const consent = async (plan: TransitionPreview | undefined, unreported?: readonly string[]) => {
+      if (plan === undefined || !options.consent) this.printPreview(plan, unreported);
+      await options.consent?.(
+        plan && { steps: plan.steps.map((step) => ({ ...step, hurts: true })) },
+        unreported,
+      );
     };
     return { ...options, consent };
   }

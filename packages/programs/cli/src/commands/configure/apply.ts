@@ -60,10 +60,10 @@ export class ConfigureApply extends EditCommand {
   /** Always shows the transition before the commit, not only when it needs confirmation. */
   protected override commitOptions(flags: ChangeFlags): CommitOptions {
     const options = super.commitOptions(flags);
-    const consent = async (plan: TransitionPreview | undefined): Promise<void> => {
+    const consent = async (plan: TransitionPreview | undefined, unreported?: readonly string[]) => {
       this.#plan = plan;
-      this.printPreview(plan);
-      await options.consent?.(plan);
+      this.printPreview(plan, unreported);
+      await options.consent?.(plan, unreported);
     };
     return { ...options, consent };
   }
