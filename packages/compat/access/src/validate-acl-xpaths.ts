@@ -9,11 +9,14 @@ import { parseXpath } from './select-nodes.ts';
  */
 export function aclRulesIn(operations: unknown): Permission[] {
   if (!Array.isArray(operations)) return [];
-  const rules = (operations as { entity?: { kind?: unknown; value?: unknown } }[]).flatMap(({ entity }) => {
-    if (entity?.kind !== 'acl') return [];
-    const { children = [] } = entity.value as Parameters<typeof readPermission>[0];
-    return children.flatMap(readPermission);
-  });
+  const rules = (operations as ({ entity?: { kind?: unknown; value?: unknown } } | null)[]).flatMap(
+    (each) => {
+      const entity = each?.entity;
+      if (entity?.kind !== 'acl') return [];
+      const { children = [] } = entity.value as Parameters<typeof readPermission>[0];
+      return children.flatMap(readPermission);
+    },
+  );
   const unfit = rules.find(({ xpath }) => typeof xpath !== 'string' || xpath.length > LIMITS.valueLength);
   if (unfit) throw invalid(unfit, `it must be a text of at most ${LIMITS.valueLength} characters`);
   return rules;

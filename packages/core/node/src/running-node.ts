@@ -148,6 +148,8 @@ export class RunningNode {
         break;
       case 'computed':
         this.#parts.leaderRole.leadership?.planner.computed(input.token, input.result);
+        // A plan without actions causes no report, but ends waits.
+        this.#parts.statusPublisher.markChanged();
         break;
       case 'forecastComputed':
         this.#parts.leaderRole.leadership?.forecastComputed(input.token, input.idle);

@@ -1,6 +1,16 @@
-import { bootCluster, fenceDevice, InMemoryWorld, primitive } from '@holdfast/in-memory-cluster';
+import { ConfigurationDraft, setNodeAttribute } from '@holdfast/formats';
+import {
+  bootCluster,
+  CrmCluster,
+  FENCING,
+  fenceDevice,
+  InMemoryWorld,
+  primitive,
+  serviceOn,
+} from '@holdfast/in-memory-cluster';
 import { type ClusterInformation, changeToJson, diffConfigurations } from '@holdfast/model';
 import type { PreviewAnswer } from '@holdfast/protocol';
+import { computePreview } from '@holdfast/what-if';
 import { describe, expect, test } from 'vitest';
 
 const NAMES = ['n1', 'n2', 'n3'];
@@ -94,4 +104,16 @@ test('an invalid value for an option that older nodes do not know is refused bef
   };
   expect(set('perhaps')).toMatchObject({ ok: false, error: { code: 'CONFIG_INVALID' } });
   expect(set('yes')).toMatchObject({ ok: true });
+});
+
+test('a preview does not assume that the fencing of a lost node will succeed', () => {
+  const cluster = new CrmCluster(`${FENCING}\n${serviceOn('web', 'n3')}\nlocation next web 5: n1`);
+  cluster.fenceWorks = false;
+  cluster.kill('n3', true);
+  cluster.run(20_000);
+  const { now } = preview(cluster);
+  const draft = new ConfigurationDraft(now.configuration);
+  setNodeAttribute(draft, 'n1', 'standby', 'on');
+  const { steps } = computePreview(now, { ...now, configuration: draft.configuration() });
+  expect(steps.filter(({ subject }) => subject === 'web')).toEqual([]);
 });

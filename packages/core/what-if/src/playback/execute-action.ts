@@ -17,8 +17,8 @@ export interface InjectedFailure {
 export interface ExecuteOptions {
   readonly nowSeconds: number;
   readonly failures: readonly InjectedFailure[];
-  /** A node that no device can fence. Actions that wait for its fencing never run. */
-  readonly unfenceable?: string | undefined;
+  /** The nodes whose fencing does not succeed. Actions that wait for it never run. */
+  readonly unfenceable?: readonly string[];
   /** Whether a monitor finds an instance stopped whose process has exited while no monitor ran. */
   readonly findsExits?: boolean | undefined;
 }

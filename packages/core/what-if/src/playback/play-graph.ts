@@ -57,7 +57,7 @@ export function playGraph(
 
 function targetsUnfenceableNode(
   { kind, operation, onNode }: GraphAction,
-  { unfenceable }: ExecuteOptions,
+  { unfenceable = [] }: ExecuteOptions,
 ): boolean {
-  return unfenceable !== undefined && onNode === unfenceable && kind !== 'pseudo' && operation === 'stonith';
+  return unfenceable.includes(onNode ?? '') && kind !== 'pseudo' && operation === 'stonith';
 }

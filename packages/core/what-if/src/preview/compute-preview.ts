@@ -41,8 +41,8 @@ const ORDER: readonly PreviewStep['kind'][] = [
 /** Previews a change by comparing the settled states with and without it, so unrelated actions are left out. */
 export function computePreview(now: ClusterInformation, after: ClusterInformation): TransitionPreview {
   const nowSeconds = executionDate(after) ?? executionDate(now) ?? 0;
-  const baseline = settle(now, nowSeconds, { findsExits: true });
-  const then = settle(after, nowSeconds, { findsExits: true });
+  const baseline = settle(now, nowSeconds, { findsExits: true, unfenceable: lostNodes(now) });
+  const then = settle(after, nowSeconds, { findsExits: true, unfenceable: lostNodes(after) });
   const steps = [...fencings(baseline, then)];
   const followers = startsAfterPromotion(baseline, then, nowSeconds);
   const removed = removedPrimitives(after.configuration.resources);
@@ -83,6 +83,11 @@ function startsAfterPromotion(
       .filter((name) => isIdle(baseline, name) && isIdle(then, name) && !isIdle(later, name))
       .map((subject) => [subject, [{ kind: 'start', subject, reason, hurts: false }]]),
   );
+}
+
+/** Like a transition, a preview does not assume that the fencing of a node that is already lost will succeed. */
+function lostNodes({ status }: ClusterInformation): string[] {
+  return status.nodes.flatMap(({ name, absence }) => (absence?.cause === 'lost' && name) || []);
 }
 
 /** Returns the resources that `target-role` keeps stopped. */

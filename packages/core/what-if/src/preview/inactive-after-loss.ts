@@ -35,7 +35,10 @@ export function* inactiveAfterLoss(
 ): Generator<undefined, InactiveResource[]> {
   if (lost === null) return inactiveNow(input);
   // Treat the lost node as unfenceable. If it already has a fencing confirmation, no action waits for fencing.
-  const settled = yield* settleStepwise(input, executionDate(input) ?? 0, { unfenceable: lost });
+  const settled = yield* settleStepwise(input, executionDate(input) ?? 0, {
+    unfenceable: lost === undefined ? [] : [lost],
+    needsReadyNodes: lost !== undefined,
+  });
   const isSurvivor = (node: string): boolean => node !== lost;
   const idle = [...settled.active].flatMap(([name, activity]) =>
     asInactive(name, activity, isSurvivor, settled),

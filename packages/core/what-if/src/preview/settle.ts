@@ -25,8 +25,10 @@ export interface Activity {
 
 type NodeListKey = 'nodes' | 'promoted' | 'exited';
 
-/** With the `unfenceable` node of a forecast, only ready nodes take over. */
-type Assumptions = Pick<ExecuteOptions, 'unfenceable' | 'findsExits'>;
+interface Assumptions extends Pick<ExecuteOptions, 'unfenceable' | 'findsExits'> {
+  /** Whether only ready nodes take over, as in a forecast. */
+  readonly needsReadyNodes?: boolean;
+}
 
 /** The state of a cluster once no actions remain, and the transitions that led to it. */
 export interface Settled {
@@ -66,7 +68,7 @@ export function* settleStepwise(
     const result = computeStableTransition(information, {
       scores: false,
       nowSeconds,
-      needsReadyNodes: assumptions.unfenceable !== undefined,
+      needsReadyNodes: assumptions.needsReadyNodes === true,
     });
     first ??= result;
     decisions.push(...result.decisions);

@@ -27,8 +27,12 @@ const POLL_MS = 100;
  * too large for one request, or the user may not see previews.
  * @throws HoldfastError if the cluster rejects the change itself
  */
-export async function previewChange(client: PreviewSource, change?: unknown): Promise<Preview | undefined> {
-  const preview = await awaitReports(client, change);
+export async function previewChange(
+  client: PreviewSource,
+  change?: unknown,
+  waitMs = REPORTS_MS,
+): Promise<Preview | undefined> {
+  const preview = await awaitReports(client, change, waitMs);
   return preview?.unreported.length === 0 ? preview : undefined;
 }
 
@@ -44,8 +48,9 @@ export async function requireReports(client: PreviewSource, change?: unknown): P
 export async function awaitReports(
   client: PreviewSource,
   change?: unknown,
+  waitMs = REPORTS_MS,
 ): Promise<PartialPreview | undefined> {
-  const untilMs = performance.now() + REPORTS_MS;
+  const untilMs = performance.now() + waitMs;
   for (;;) {
     const preview = await fetchPreview(client, change);
     if (!preview?.unreported.length || performance.now() >= untilMs) return preview;

@@ -96,7 +96,7 @@ export class ResourceMove extends ResourceCommand {
       this.printLines(`the constraint expires at ${expiry.until}`);
       return { moved: id, nodes, constraintKept: true };
     }
-    const need = flags.keep ? undefined : await removeNeedlessConstraint(client, id);
+    const need = flags.keep ? undefined : await removeNeedlessConstraint(client, id, this.waitOf(flags));
     if (need !== undefined) this.printLines(need);
     if (flags.keep || need !== undefined) {
       this.printLines(`the constraint remains; remove it with: holdfast resource clear ${id}`);
@@ -182,9 +182,13 @@ export class ResourceMove extends ResourceCommand {
 }
 
 /** Removes the constraint of a finished move, or returns why it stays. A failure here does not undo the move. */
-async function removeNeedlessConstraint(client: ControlClient, id: string): Promise<string | undefined> {
+async function removeNeedlessConstraint(
+  client: ControlClient,
+  id: string,
+  waitMs: number,
+): Promise<string | undefined> {
   try {
-    const need = await whyConstraintStays(client, id);
+    const need = await whyConstraintStays(client, id, waitMs);
     if (need === undefined) await editConfiguration(client, (draft) => void clearMoves(draft, id));
     return need;
   } catch (error) {
@@ -194,13 +198,18 @@ async function removeNeedlessConstraint(client: ControlClient, id: string): Prom
 }
 
 /** Returns why the constraint of a finished move is still needed, or undefined if it can be removed. */
-async function whyConstraintStays(client: ControlClient, id: string): Promise<string | undefined> {
+async function whyConstraintStays(
+  client: ControlClient,
+  id: string,
+  waitMs: number,
+): Promise<string | undefined> {
   const { configuration } = await fetchConfiguration(client);
   const draft = new ConfigurationDraft(configuration);
   clearMoves(draft, id);
   const preview = await previewChange(
     client,
     changeToJson(diffConfigurations(configuration, draft.configuration())),
+    waitMs,
   );
   if (preview === undefined) return `cannot determine whether ${id} would stay without the constraint`;
   const { eventualAction } = await import('@holdfast/what-if');
