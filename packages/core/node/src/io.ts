@@ -217,8 +217,7 @@ export interface NodeOptions {
   readonly utcOffsetSeconds?: (wallMs: number) => number;
   /** Seed of the node's random number generator (election timeouts). The daemon passes real entropy. */
   readonly randomSeed: number;
-  /** Limit on concurrent actions. The default, 0, means twice `cores`. */
-  readonly maxParallelActions: number;
+  /** By default, this node runs twice as many actions at once. */
   readonly cores: number;
   /** Highest feature level that this node supports. Set in mixed-version tests. @default FEATURE_LEVEL */
   readonly featureLevel?: number;

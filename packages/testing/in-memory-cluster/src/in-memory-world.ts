@@ -70,6 +70,8 @@ export class InMemoryWorld {
   readonly late = new Set<string>();
   readonly #cancelled = new Set<number>();
   fenceWorks = true;
+  /** The processor cores of each host from its next boot on, if not two. */
+  readonly cores = new Map<string, number>();
   /** Whether fence agent runs and probes are left to `onOutput`. */
   hasOwnDevice = false;
   /** The error message of a fence agent that fails. */
@@ -152,8 +154,7 @@ export class InMemoryWorld {
         heartbeatIntervalMs: 200,
         detectionTimeoutMs: host.detectionTimeoutMs,
         randomSeed: host.generation * 7919 + name.charCodeAt(name.length - 1),
-        maxParallelActions: 0,
-        cores: 2,
+        cores: this.cores.get(name) ?? 2,
         bootId: `${name}-boot-${host.boots}`,
         incarnationId: `${name}-life-${host.generation}`,
         featureLevel: this.featureLevels.get(name) ?? FEATURE_LEVEL,

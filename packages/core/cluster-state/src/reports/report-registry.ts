@@ -6,6 +6,7 @@ export interface ReportedState {
   readonly incarnation: number;
   /** The first incarnation since the host booted; no instance of an earlier one survives. 0 if unknown. */
   readonly bootSince: number;
+  readonly cores?: number;
   sequence: number;
   readonly histories: Map<string, ResourceHistory>;
   attributes: Readonly<Record<string, string>>;
@@ -52,6 +53,7 @@ export class ReportRegistry {
         ? {
             incarnation: report.incarnation,
             bootSince: report.bootSince ?? 0,
+            ...(report.cores && { cores: report.cores }),
             sequence: 0,
             histories: new Map(),
             attributes: {},

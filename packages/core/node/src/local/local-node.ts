@@ -342,6 +342,7 @@ export class LocalNode implements MemberFacts {
     const basis = {
       incarnation,
       bootSince,
+      cores: this.#context.options.cores,
       afterOutage: this.#outages.isRecent(nowMs),
       appliedIndex: replica.appliedIndex,
       stateHash: replica.state.hash,

@@ -6,6 +6,7 @@ import type { Timers } from '../timers.ts';
 export interface ReportBasis {
   readonly incarnation: number;
   readonly bootSince: number;
+  readonly cores: number;
   readonly afterOutage?: boolean;
   readonly appliedIndex: number;
   readonly stateHash: string;
@@ -120,6 +121,7 @@ export class Reporter {
       ...(basis.afterOutage ? { afterOutage: true } : {}),
       sequence: ++this.#sequence,
       full,
+      ...(full && { cores: basis.cores }),
       unsolicited: changes.unsolicited,
       obeyed: operations.intake.guard.obeyed,
       ...(this.#receipt?.term === this.#term && { receipt: this.#receipt.receipt }),

@@ -26,7 +26,6 @@ export function nodeOptions({
     initialToleranceMs: configuration.silenceToleranceMs,
     randomSeed: randomBytes(4).readUInt32LE(),
     utcOffsetSeconds: (wallMs: number) => -new Date(wallMs).getTimezoneOffset() * 60,
-    maxParallelActions: 0,
     cores: availableParallelism(),
     bootId: readBootId(),
     incarnationId: randomBytes(8).toString('hex'),

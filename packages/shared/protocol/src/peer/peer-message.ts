@@ -141,6 +141,8 @@ export interface MemberReport {
   readonly sequence: number;
   /** Whether this report replaces all of the leader's state for the node. */
   readonly full: boolean;
+  /** The node's processor cores, in a full report. */
+  readonly cores?: number;
   /** Whether the report has a change that no command caused, which makes earlier transitions stale. */
   readonly unsolicited: boolean;
   /** The latest term and transition that the node has accepted. It rejects older commands. */

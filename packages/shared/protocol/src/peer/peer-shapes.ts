@@ -156,6 +156,7 @@ const VALIDATORS: Validators = {
     bootSince: optional(count),
     afterOutage: optional(flag),
     receipt: optional(count),
+    cores: optional(count),
     sequence: count,
     full: flag,
     unsolicited: flag,

@@ -95,7 +95,6 @@ function nodeOptionsOf(world: WorldContext, host: SimulatedHost, clusterUuid: st
     ...timing,
     initialToleranceMs: world.design.toleranceMs,
     randomSeed: world.random.uint32(),
-    maxParallelActions: 0,
     cores: 2,
     bootId: `boot-${host.boots}`,
     incarnationId: `${host.name}-${host.generation}`,

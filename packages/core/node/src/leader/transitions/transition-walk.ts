@@ -46,8 +46,7 @@ export class TransitionWalk implements ActiveTransition {
     const { number, graph } = plan;
     const { replica, options } = context;
     const { facts } = replica;
-    const { maxParallelActions, cores } = options;
-    const perNode = facts.value('node-action-limit') || maxParallelActions || 2 * cores;
+    const perNode = facts.value('node-action-limit');
     this.#context = context;
     this.#parts = parts;
     this.number = number;
@@ -60,7 +59,7 @@ export class TransitionWalk implements ActiveTransition {
       limits: {
         batchLimit: Number(graph.header['batch-limit'] ?? 0) || 0,
         migrationLimit: Number(graph.header['migration-limit'] ?? 0) || 0,
-        nodeActionLimit: () => perNode,
+        nodeActionLimit: (node) => perNode || 2 * (parts.reports.get(node)?.cores ?? options.cores),
       },
       counts: parts.current.counts,
       delays: parts.current.delays,
