@@ -38,12 +38,19 @@ export function decodeHistoryMessage(bytes: Uint8Array): HistoryMessage {
 }
 
 /** Validates a history query. @throws HoldfastError REQUEST_INVALID */
-export function readHistoryQuery({ sinceMs, untilMs, words }: Fields): HistoryQuery {
-  const times = { sinceMs: count(sinceMs), untilMs: count(untilMs) };
-  if (words === undefined) return times;
-  if (!Array.isArray(words) || words.length > MAX_SEARCH_TERMS)
-    throw refuse('"words" must be a list of strings');
-  return { ...times, words: words.map(text) };
+export function readHistoryQuery({ sinceMs, untilMs, words, names }: Fields): HistoryQuery {
+  return {
+    sinceMs: count(sinceMs),
+    untilMs: count(untilMs),
+    ...(words !== undefined && { words: terms('words', words) }),
+    ...(names !== undefined && { names: terms('names', names) }),
+  };
+}
+
+function terms(field: string, value: unknown): string[] {
+  if (!Array.isArray(value) || value.length > MAX_SEARCH_TERMS)
+    throw refuse(`"${field}" must be a list of strings`);
+  return value.map(text);
 }
 
 function text(value: unknown): string {

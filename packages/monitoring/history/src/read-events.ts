@@ -1,4 +1,4 @@
-import type { HistoryQuery } from '@holdfast/protocol';
+import { type HistoryQuery, wholeName } from '@holdfast/protocol';
 import type { Journal, JournalLine } from '@holdfast/store';
 import { KIND } from './history-line.ts';
 
@@ -20,10 +20,11 @@ export interface EventReading {
  */
 export async function readEvents(
   journals: readonly Journal[],
-  { sinceMs, untilMs, words = [] }: HistoryQuery,
+  { sinceMs, untilMs, words = [], names = [] }: HistoryQuery,
   withinMs = READ_TIMEOUT_MS,
 ): Promise<EventReading> {
   const found: JournalLine[] = [];
+  const patterns = names.map(wholeName);
   const deadlineMs = performance.now() + withinMs;
   let isLate = false;
   const readOne = async (journal: Journal): Promise<void> => {
@@ -38,6 +39,8 @@ export async function readEvents(
         const { kind, atMs, text } = line;
         if (kind !== KIND.event || atMs < sinceMs || atMs > untilMs) continue;
         if (words.length > 0 && !words.some((word) => text.includes(word))) continue;
+        if (names.length > 0 && !names.some((name, at) => text.includes(name) && patterns[at]?.test(text)))
+          continue;
         found.push(line);
         chars += text.length;
       }

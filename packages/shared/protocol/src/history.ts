@@ -1,3 +1,4 @@
+import { BUNDLE_PART_SUFFIX } from '@holdfast/model';
 import type { ClusterEvent } from './cluster-event.ts';
 
 /**
@@ -22,6 +23,14 @@ export interface HistoryQuery {
   readonly untilMs: number;
   /** Selects only the events that contain one of these strings. @default all events */
   readonly words?: readonly string[];
+  /** Selects only the events that have one of these resources or nodes as a whole name. @default all events */
+  readonly names?: readonly string[];
+}
+
+/** Returns the pattern of a whole name: `web` matches in `web:1` and `web-podman-1`, but not in `web-backup`. */
+export function wholeName(name: string): RegExp {
+  const escaped = RegExp.escape(name);
+  return new RegExp(`(^|[^\\w.-])${escaped}(${BUNDLE_PART_SUFFIX})?($|[^\\w.-]|\\.($|[^\\w]))`);
 }
 
 /** Response of POST /v1/history. */

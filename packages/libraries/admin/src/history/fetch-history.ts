@@ -1,8 +1,8 @@
-import type { ControlClient, HistoryEvent } from '@holdfast/client';
+import type { ControlClient, HistoryEvent, HistoryReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { clusterTimeMs } from '../configuration/timed-edit.ts';
 import { type FetchedIncidents, incidentsWithin, statusOrNone } from './fetch-incidents.ts';
-import { type PeriodFlags, readPeriod } from './read-time.ts';
+import { type Period, type PeriodFlags, readPeriod } from './read-time.ts';
 import { INCIDENT_EVENTS } from './stories/incident-history.ts';
 import { isAbout, type Story, type Subject, storiesOf } from './stories/stories.ts';
 
@@ -26,7 +26,7 @@ export async function fetchHistory(client: ControlClient, flags: HistoryFlags): 
   const nowMs = await clusterTimeMs(client);
   const period = readPeriod(flags, nowMs);
   const [{ events, ...coverage }, status, later] = await Promise.all([
-    client.history(period),
+    flags.resource?.length ? eventsAbout(client, period, flags.resource) : client.history(period),
     statusOrNone(client),
     // An incident that began in the period may have been resolved after it.
     period.untilMs < nowMs
@@ -43,6 +43,29 @@ export async function fetchHistory(client: ControlClient, flags: HistoryFlags): 
     ({ resources, nodes }) => overlap(subject.resources, resources) && overlap(subject.nodes, nodes),
   );
   return { ...coverage, ...period, stories, incidents };
+}
+
+/**
+ * Returns the events of a period that name some resources, with the events around them and those of incidents. The
+ * nodes select them before any limit applies, so that a noisy resource does not hide the past of a quiet one.
+ */
+async function eventsAbout(
+  client: ControlClient,
+  period: Period,
+  names: readonly string[],
+): Promise<HistoryReport> {
+  const named = await client.history({ ...period, names });
+  const [first, last] = [named.events[0], named.events.at(-1)];
+  if (!first || !last) return named;
+  const others = await Promise.all([
+    client.history({
+      sinceMs: Math.max(period.sinceMs, first.atMs - CONTEXT_MS),
+      untilMs: Math.min(period.untilMs, last.atMs + CONTEXT_MS),
+    }),
+    client.history({ ...period, words: INCIDENT_EVENTS }),
+  ]);
+  const byId = new Map([named, ...others].flatMap(({ events }) => events).map((each) => [each.id, each]));
+  return { ...named, events: [...byId.values()].sort((one, other) => one.atMs - other.atMs) };
 }
 
 /** Finds the entry that contains a transition, a version (`v17`) or an event. @throws HoldfastError NOT_KEPT */

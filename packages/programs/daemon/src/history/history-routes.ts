@@ -19,6 +19,7 @@ export function historyRoutes(
           sinceMs: fields.count('sinceMs', 0, most),
           untilMs: fields.count('untilMs', most, most),
           words: fields.value('words'),
+          names: fields.value('names'),
         }),
       ),
     ),

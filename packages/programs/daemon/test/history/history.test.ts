@@ -182,6 +182,14 @@ test('a read that reaches its time limit returns the newest events', async () =>
   expect(await times()).toEqual([[1, 2, 3], false]);
 });
 
+test('a query by name selects whole names only', async () => {
+  const n1 = start('n1');
+  for (const node of ['web', 'web-backup', 'web10', 'web:1']) n1.emit('attributes', { node, changes: {} });
+  const answer = await n1.history.read({ sinceMs: 0, untilMs: Number.MAX_SAFE_INTEGER, names: ['web'] });
+  const { events } = JSON.parse([...answer.pieces()].join('')) as HistoryReport;
+  expect(events.map(({ fields }) => fields.node).sort()).toEqual(['web', 'web:1']);
+});
+
 test('a configuration version that cannot be stored is not fatal, and the next one is stored', async () => {
   const n1 = start('n1');
   const broken = { index: 1, records: [], isLarge: false, before: null, after: { counter: 1 } };

@@ -27,7 +27,7 @@ const TIMELINE_MS = 30_000;
 const ZOOMED_TIMELINE_MS = 4_000;
 /** Debounce delay before the history is read, because events come in bursts. */
 const DEBOUNCE_MS = 1_500;
-/** Minimum interval between history queries, each of which makes every node scan a day of history. */
+/** Minimum interval between history queries, each of which goes to every node. */
 const MIN_HISTORY_INTERVAL_MS = 5_000;
 const REFUSALS: ReadonlySet<ErrorCode> = new Set(['ACCESS_DENIED', 'SIGN_IN_REFUSED']);
 

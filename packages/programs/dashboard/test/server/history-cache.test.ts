@@ -38,6 +38,25 @@ it('reads the week once, and adds the outages of later reads of the day', async 
   expect([day.downtime[0]?.totalMs, week.downtime[0]?.totalMs, coverage]).toEqual([3_000, 4_000, 'complete']);
 });
 
+it('asks only for new events, and for those of a node that has been missing', async () => {
+  const MINUTE_MS = 60_000;
+  const events = [outage(NOW_MS - 60 * MINUTE_MS)];
+  const spans: number[] = [];
+  const cache = new HistoryCache();
+  const read = async (minute: number, unheard: string[]) => {
+    const history = async ({ sinceMs, untilMs }: HistoryQuery) => {
+      spans.push((untilMs - sinceMs) / MINUTE_MS);
+      const heard = ['n1', 'n2'].filter((node) => !unheard.includes(node));
+      return { events: events.filter(({ atMs }) => atMs >= sinceMs), heard, unheard, isCut: false };
+    };
+    return (await cache.readDay({ history }, NOW_MS + minute * MINUTE_MS))?.length;
+  };
+  expect([await read(0, []), await read(10, ['n2']), await read(20, ['n2'])]).toEqual([1, 1, 1]);
+  events.push(outage(NOW_MS + 5 * MINUTE_MS));
+  expect([await read(30, []), await read(31, [])]).toEqual([2, 2]);
+  expect(spans).toEqual([24 * 60, 11, 11, 11, 31, 2]);
+});
+
 it('does not report an unreadable history as free of downtime', async () => {
   const cache = new HistoryCache();
   await cache.readDay({ history: () => Promise.reject(new Error('denied')) }, NOW_MS);

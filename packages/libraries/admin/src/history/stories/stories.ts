@@ -1,5 +1,5 @@
-import { BUNDLE_PART_SUFFIX, resourceIdOf } from '@holdfast/model';
-import type { HistoryEvent } from '@holdfast/protocol';
+import { resourceIdOf } from '@holdfast/model';
+import { type HistoryEvent, wholeName } from '@holdfast/protocol';
 import { durationText } from '@holdfast/text';
 import { groupEvents } from './event-groups.ts';
 import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, NODE_EVENTS } from './event-kinds.ts';
@@ -229,12 +229,4 @@ export function isAbout(event: HistoryEvent, { resources, nodes }: Subject): boo
   return [resources, nodes].every(
     (all) => all.length === 0 || all.some((name) => wholeName(name).test(text)),
   );
-}
-
-/**
- * Builds a regular expression for a whole name: `web` matches in `web:1` and `web-podman-1`, but not in `web-backup`.
- */
-function wholeName(name: string): RegExp {
-  const escaped = RegExp.escape(name);
-  return new RegExp(`(^|[^\\w.-])${escaped}(${BUNDLE_PART_SUFFIX})?($|[^\\w.-]|\\.($|[^\\w]))`);
 }
