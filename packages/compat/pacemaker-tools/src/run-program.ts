@@ -174,11 +174,33 @@ export async function runProgram(call: CommandCall, cluster: Cluster | undefined
   if (call.args.some((arg) => arg === '-$' || arg === '--version')) return succeed(VERSION);
   const { answeredBy, given } = routeOf(call);
   // Only the caller's own process may write an output file, so that the caller's permissions apply.
-  const needsCaller = answeredBy === 'cli' || takeOutputFile(call).file !== '-';
+  const needsCaller =
+    answeredBy === 'cli' || takeOutputFile(call).file !== '-' || delaysHeartbeats(call, given, cluster);
   if (typeof answeredBy === 'object' || (needsCaller && !call.readInput))
     return { ...succeed(''), apart: true };
   const result = await runWithOutputOptions(call, (plain) => dispatch(plain, cluster));
   return result.stdout !== '' && printsParameters(call, given) ? { ...result, isPrivate: true } : result;
+}
+
+/** Formatting the CIB of a larger configuration takes more than about 10 ms. */
+const MAX_BYTES_IN_DAEMON = 128 * 1024;
+
+/**
+ * Returns whether the daemon must leave a call to the caller's own process, because it formats a large CIB (rule 25).
+ * DRBD's handler is exempt: it calls once for a lost peer, and all writes wait for it.
+ */
+function delaysHeartbeats(
+  { program, environment }: CommandCall,
+  given: GivenOptions,
+  cluster?: Cluster,
+): boolean {
+  const formatsCib =
+    ['cibadmin', 'crm_verify'].includes(program) || given.has('query-xml') || given.has('query-xml-raw');
+  return (
+    formatsCib &&
+    !environment.DRBD_RESOURCE &&
+    (cluster?.configuration().index.bytes ?? 0) > MAX_BYTES_IN_DAEMON
+  );
 }
 
 /** Returns whether the output of a call, if it has any, can include the values of parameters. */

@@ -1,4 +1,12 @@
+import { readConfiguration } from '@holdfast/formats';
+import {
+  applyChange,
+  diffConfigurations,
+  EMPTY_CONFIGURATION,
+  EMPTY_REVISIONED_CONFIGURATION,
+} from '@holdfast/model';
 import { expect, test } from 'vitest';
+import type { Cluster } from '../src/cluster.ts';
 import { routeOf, runProgram } from '../src/run-program.ts';
 
 function callOf(line: string) {
@@ -36,4 +44,31 @@ test('the daemon hands a call to the CLI if it has another time zone or names an
   expect((await runProgram(date, undefined)).stdout).toContain('2020-01-01');
   expect(await runProgram({ ...date, environment: { TZ: 'Pacific/Niue' } }, undefined)).toEqual(apart);
   expect(await runProgram(callOf('crm_error 1 --output-to=a.txt'), undefined)).toEqual(apart);
+});
+
+/** Returns a cluster of stopped resources that counts how often its status is read. */
+function clusterOf(count: number): Cluster & { readonly reads: { count: number } } {
+  const text = Array.from(
+    { length: count },
+    (_, at) => `primitive r${at} ocf:test:Dummy op monitor interval=1h`,
+  );
+  const change = diffConfigurations(EMPTY_CONFIGURATION, readConfiguration(text.join('\n')));
+  const state = applyChange(EMPTY_REVISIONED_CONFIGURATION, change);
+  const reads = { count: 0 };
+  const status = async () => ({ resources: [], reads: reads.count++ });
+  return { self: 'n1', nodes: () => [], configuration: () => state, status, reads } as never;
+}
+
+test.each(['cibadmin -Q -o nodes', 'crm_verify -L', 'crm_resource --query-xml -r r1'])(
+  'the daemon hands %s to the CLI if the configuration is large',
+  async (line) => {
+    expect((await runProgram(callOf(line), clusterOf(2000))).apart).toBe(true);
+    expect((await runProgram(callOf(line), clusterOf(20))).apart).toBeUndefined();
+  },
+);
+
+test('crm_resource --why reads the status once for all resources', async () => {
+  const cluster = clusterOf(300);
+  const { stdout } = await runProgram(callOf('crm_resource --why'), cluster);
+  expect([stdout.trimEnd().split('\n').length, cluster.reads.count]).toEqual([300, 1]);
 });

@@ -18,7 +18,7 @@ import {
   primitivesOf,
   type Resource,
 } from '@holdfast/model';
-import type { CopyReport } from '@holdfast/protocol';
+import type { CopyReport, ResourceReport } from '@holdfast/protocol';
 import { type Cluster, nodeName, requireNodeState } from '../cluster.ts';
 import { CommandFailure, EXIT } from '../command-call.ts';
 import type { GivenOptions } from '../read-options.ts';
@@ -47,10 +47,17 @@ export async function activeInstances(
   const { resources } = await cluster.status();
   return resources
     .filter((each) => each.id === id || each.parents.includes(id))
-    .flatMap(({ copies = [], lastSeen = [], exitedOn }) =>
-      [...copies, ...lastSeen].filter(({ node }) => withExited || !exitedOn?.includes(node)),
-    )
-    .filter(({ role }) => role !== 'Stopped');
+    .flatMap((each) => instancesIn(each, { withExited }));
+}
+
+/** Returns the instances in a report that are not known to be stopped. */
+export function instancesIn(
+  { copies = [], lastSeen = [], exitedOn }: ResourceReport,
+  { withExited }: { readonly withExited: boolean },
+): CopyReport[] {
+  return [...copies, ...lastSeen].filter(
+    ({ node, role }) => role !== 'Stopped' && (withExited || !exitedOn?.includes(node)),
+  );
 }
 
 /** Like `activeInstances`, without those whose process is known to have exited. @throws CommandFailure */

@@ -1,7 +1,7 @@
 import type { XmlOutput } from '@holdfast/formats';
 import { type Resource, resourceValues } from '@holdfast/model';
-import type { Cluster } from '../cluster.ts';
-import { runningInstances } from './resource-moves.ts';
+import { type Cluster, requireNodeState } from '../cluster.ts';
+import { instancesIn } from './resource-moves.ts';
 
 /** Whether a resource is running and, if the configuration explains it, why not. */
 interface Reason {
@@ -21,15 +21,23 @@ async function reasonsOf(cluster: Cluster, node: string | undefined): Promise<Re
     return here.map(({ id }) => ({ id, isRunning: true, isDisabled: false, host: node }));
   }
   const { resources } = cluster.configuration().configuration;
-  return Promise.all(resources.map((each) => reasonOf(cluster, each)));
+  return reasonsFor(cluster, resources);
 }
 
-async function reasonOf(cluster: Cluster, resource: Resource): Promise<Reason> {
-  const { id } = resource;
-  const isRunning = (await runningInstances(cluster, resource)).length > 0;
-  const { configuration } = cluster.configuration();
-  const isDisabled = !isRunning && resourceValues(configuration, 'meta')(id, 'target-role') === 'Stopped';
-  return { id, isRunning, isDisabled };
+async function reasonsFor(cluster: Cluster, resources: readonly Resource[]): Promise<Reason[]> {
+  requireNodeState(cluster);
+  const reports = (await cluster.status()).resources;
+  const running = new Set(
+    reports.flatMap((each) =>
+      instancesIn(each, { withExited: false }).length > 0 ? [each.id, ...each.parents] : [],
+    ),
+  );
+  const metaOf = resourceValues(cluster.configuration().configuration, 'meta');
+  return resources.map(({ id }) => ({
+    id,
+    isRunning: running.has(id),
+    isDisabled: !running.has(id) && metaOf(id, 'target-role') === 'Stopped',
+  }));
 }
 
 /** Formats the output of `crm_resource --why` as text. */
@@ -52,10 +60,12 @@ export async function reasonsXml(
     attributes: { id, ...(isDisabled ? { remain_stopped: 'true' } : {}) },
     children: [],
   });
-  if (resource) {
-    const reason = await reasonOf(cluster, resource);
-    return [{ name: 'reason', attributes: { running: String(reason.isRunning) }, children: [check(reason)] }];
-  }
+  if (resource)
+    return (await reasonsFor(cluster, [resource])).map((each) => ({
+      name: 'reason',
+      attributes: { running: String(each.isRunning) },
+      children: [check(each)],
+    }));
   const children = (await reasonsOf(cluster, node)).map((each) => ({
     name: 'resource',
     attributes: { id: each.id, running: String(each.isRunning), host: each.host },
