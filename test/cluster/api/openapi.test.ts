@@ -93,7 +93,7 @@ describe('docs/openapi.json against real daemons', () => {
       (id) =>
         `rsc_template ${id} Dummy params ${Array.from({ length: 30 }, (_, at) => `p${at}=${'x'.repeat(3000)}`).join(' ')}`,
     );
-    await n1.change({ change: changeOf(large.join('\n')), dryRun: true });
+    await n1.change({ change: changeOf(large.join('\n')), dryRun: true, check: 'warn' });
     for (const lifetime of ['forever', 'reboot'] as const)
       await n1.attribute({ node: 'n2', name: lifetime, value: '1', lifetime });
     await n1.siteTicket({ id: 'site-a', change: { granted: 'true' } });
