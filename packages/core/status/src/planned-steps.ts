@@ -1,6 +1,6 @@
 import { type ActionGraph, type ConfigurationFacts, type GraphAction, resourceIdOf } from '@holdfast/model';
 import type { PlannedStep } from '@holdfast/protocol';
-import { executingNode } from '@holdfast/transition';
+import { executingNode, isProbe } from '@holdfast/transition';
 
 /** Maximum number of steps logged with a transition. The logged action count shows whether there are more. */
 const MAX_STEPS = 200;
@@ -20,9 +20,11 @@ export function plannedSteps({ synapses }: ActionGraph): readonly PlannedStep[] 
     }));
 }
 
-/** Returns the resources that some actions change, with their groups, clones and bundles. */
+/** Returns the resources that some actions change or probe, with their groups, clones and bundles. */
 export function changedResources(actions: readonly GraphAction[], facts: ConfigurationFacts): string[] {
-  const ids = actions.filter(isShown).flatMap(({ resource }) => (resource ? resourceIdOf(resource.id) : []));
+  const ids = actions
+    .filter((each) => isShown(each) || isProbe(each))
+    .flatMap(({ resource }) => (resource ? resourceIdOf(resource.id) : []));
   return [...new Set(ids.flatMap((id) => [id, ...(facts.primitives.get(id)?.parents ?? [])]))].sort();
 }
 
