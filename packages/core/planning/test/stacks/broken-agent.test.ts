@@ -89,6 +89,18 @@ test('a service is not stopped for the restart of a provider that a broken agent
   expect(['a', 'b', 'c', 'd'].map((id) => cluster.where(id).length)).toEqual([1, 1, 1, 1]);
 });
 
+test('an instance of a clone leaves a node in standby, although the recovery of its provider is blocked', () => {
+  const cluster = new StackCluster(`${['a', 'b', 'c', 'copy'].map((id) => monitored(id)).join('\n')}
+group base a b c\nlocation home base 100: n2
+clone copies copy meta interleave=false\norder after Mandatory: base copies`);
+  cluster.brokenAgents.add('n1 copy');
+  cluster.run(3000);
+  cluster.crash('n2', 'a');
+  cluster.run(8000);
+  cluster.load('node n2 attributes standby=on', 10_000);
+  expect(cluster.where('copy')).toEqual(['n1', 'n3']);
+});
+
 test('a resource with a broken agent keeps its capacity from one with a higher priority', () => {
   const cluster = withBroken(
     `${['n1', 'n2', 'n3'].map((node) => `node ${node} utilization memory=${node === 'n2' ? 0 : 1}`).join('\n')}

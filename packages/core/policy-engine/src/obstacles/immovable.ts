@@ -50,6 +50,8 @@ export function findImmovable(
   const candidates = working.filter((each) => !stops.has(each));
   const staying = fixpoint<Stay>(candidates, (service, found) => {
     if (stops.isRefusedBy(service)) return { reason: anchored.get(service) ?? '', isUnderPressure: true };
+    if (isCloneInstance(service) && !mayRunOn(service, workingNode(service) as NodeInstance))
+      return undefined;
     const need = dependencies.needsOf(service).find(({ provider }) => found.has(provider));
     const refusal = need && found.get(need.provider);
     return refusal && { reason: describeNeed(need, refusal.reason), isUnderPressure: true };
@@ -81,6 +83,11 @@ export function findImmovable(
     }
   }
   return { staying, anchored, jammed };
+}
+
+/** An instance of a clone that must leave its node only stops, so it does not matter that it could not start again. */
+function isCloneInstance({ instance, isRole }: Service): boolean {
+  return !isRole && instance.top(true).isCollective;
 }
 
 function anchoredByObstacles(dependencies: Dependencies): Map<Service, string> {
@@ -165,7 +172,7 @@ function hasAlternative(
   service: Service,
   { provider }: Need,
 ): boolean {
-  if (!service.isRole && service.instance.top(true).isCollective) return false;
+  if (isCloneInstance(service)) return false;
   const others = dependencies.servicesOf(provider.instance.top(true)).filter((each) => each !== provider);
   const served = new Set(others.map(workingNode));
   return nodes.some((node) => served.has(node) && mayRunOn(service, node));
