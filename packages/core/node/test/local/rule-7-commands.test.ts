@@ -349,7 +349,7 @@ describe('a timed-out start whose process could not be killed', () => {
 });
 
 describe('an erased operation history', () => {
-  const basis = { incarnation: 4, bootSince: 0, appliedIndex: 10, stateHash: '', fencings: [] };
+  const basis = { incarnation: 4, bootSince: 0, appliedIndex: 10, stateHash: '', fencings: [], cores: 2 };
 
   /** Returns a harness whose service has been reported to the leader as running. */
   function reported(): { readonly bench: ExecutorHarness; readonly next: () => MemberReport | undefined } {
