@@ -17,8 +17,8 @@ const ROOT = dirname(HERE);
 const OCF = join(HERE, 'ocf');
 const FENCE = join(HERE, 'fence');
 const NODE_FLAGS = '--no-warnings';
-/** Only a long-lived process gets a small heap, because any V8 flag makes Node compile its own modules again. */
-const HOST_FLAGS = `--max-semi-space-size=1 ${NODE_FLAGS}`;
+/** Only a resident process gets a small heap, because any V8 flag makes Node compile its own modules again. */
+const RESIDENT_FLAGS = `--max-semi-space-size=1 ${NODE_FLAGS}`;
 /** See `STARTUP_SIGNS` in the package `model`. */
 const ANNOUNCE_LOADING = `[ "$HOLDFAST_LAUNCHER" != "$0" ] || { HOLDFAST_LAUNCHER=$$; printf '\\002' >&2; }\n`;
 
@@ -91,7 +91,7 @@ ${metadata}node=\${HOLDFAST_NODE_BINARY:-$here/${pinned}}
 [ -x "$node" ] || node=node
 [ -z "$behind" ] || [ -z "$HOLDFAST_BACKGROUND_EXIT" ] || exit "$HOLDFAST_BACKGROUND_EXIT"
 [ -z "$behind" ] || { "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@" </dev/null >/dev/null 2>&1 & exit 0; }
-[ "$1" != host ] || exec "$node" ${HOST_FLAGS} "$here/${lib}/${name}.mjs" host
+[ "$1" != resident ] || exec "$node" ${RESIDENT_FLAGS} "$here/${lib}/${name}.mjs" resident
 ${kind === 'ocf' ? ANNOUNCE_LOADING : ''}exec "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@"
 `;
 }

@@ -21,9 +21,9 @@ const [one, two, client] = [`${id}a`, `${id}b`, `${id}c`];
 const inside = (host: string, command: string) => sh(`ip netns exec ${host} ${command}`);
 /** A program that keeps claiming an address on eth0, as the start of another cluster does before it adds it. */
 const CLAIM = `
-import { execSync } from 'node:child_process';
+import { listAddresses } from '${new URL('../shared/network/kernel-addresses.ts', import.meta.url).href}';
 import { withProtocol } from '${new URL('../shared/addresses/neighbour-protocols.ts', import.meta.url).href}';
-const [address, [on]] = [process.argv[1], JSON.parse(execSync('ip -json address show eth0'))];
+const [address, on] = [process.argv[1], (await listAddresses({})).find(({ ifname }) => ifname === 'eth0')];
 await withProtocol({ isIpv6: address.includes(':'), on }, (protocol) => {
   console.log('ready');
   return new Promise(() => setInterval(() => protocol.claim(address), 5));
@@ -274,12 +274,17 @@ describe.skipIf(skipped)('a set of addresses with two servers and a client on tw
 
   test('does not take an interrupted listing for a complete one', async () => {
     const values = { addresses: '10.0.1.3' };
+    const others = Array.from({ length: 3000 }, (_, at) => `10.77.${at >> 8}.${at & 255}/32 dev eth0`);
+    const batch = (verb: string) => {
+      writeFileSync(join(agents.directory, verb), others.map((each) => `address ${verb} ${each}\n`).join(''));
+      return `ip -n ${one} -force -batch ${join(agents.directory, verb)}`;
+    };
+    // The kernel continues a listing by position, so each deletion of an earlier address would hide a later one.
+    sh(batch('add'));
     await run(one, 'start', values, 0);
-    const interrupted = `#!/bin/sh
-[ "$*" = '-json address show' ] && mkdir "$0.once" 2> /dev/null || exec TOOL "$@"
-echo '[]'; echo 'Dump was interrupted and may be inconsistent.' >&2
-`;
-    expect(await stopWith('ip', interrupted, values)).toMatchObject({ rcCode: 0 });
+    const deleting = spawn('sh', ['-c', batch('del')]);
+    while (deleting.exitCode === null) await run(one, 'monitor', values, 0, 10_000);
+    await run(one, 'stop', values, 0);
     expect(virtualIps(one)).toEqual([]);
   });
 

@@ -3,9 +3,8 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HOST_DECLINED_CODE } from '@holdfast/protocol';
 import { type CopyReport, rehearse } from '@holdfast/replication';
-import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 import { MysqlNode, prepareMysqlNodes, SERVERS } from './mysql-node.ts';
 
@@ -87,18 +86,22 @@ for (const agent of ['mariadb', 'mysql'] as const) {
         await agents.stop();
       });
 
-      test('leaves all work to a separate process, and none while the database is idle', async () => {
-        const monitor = await primary.host();
-        await expect.poll(monitor, PATIENCE).toBe(8);
-        primary.query(`set global general_log_file = '${primary.home}/general', global general_log = on`);
-        await expect.poll(monitor, PATIENCE).toBe(8);
-        primary.query('set global general_log = off');
-        expect(readFileSync(`${primary.home}/general`, 'utf8')).not.toContain('read_only');
+      test('runs a full monitor after a change, and none while the database is idle', async () => {
+        const monitor = await primary.resident();
+        const log = `${primary.home}/general`;
+        primary.query(`set global general_log_file = '${log}', global general_log = on`);
+        onTestFinished(() => void primary.query('set global general_log = off'));
+        const isFull = async () => {
+          const before = readFileSync(log).length;
+          expect(await monitor()).toBe(8);
+          return readFileSync(log).subarray(before).includes('read_only');
+        };
+        await expect.poll(isFull, PATIENCE).toBe(false);
         write();
-        expect(await monitor()).toBe(HOST_DECLINED_CODE);
-        await expect.poll(monitor, PATIENCE).toBe(8);
+        expect(await isFull()).toBe(true);
+        await expect.poll(isFull, PATIENCE).toBe(false);
         expect(await replica.run('stop')).toBe('0');
-        expect(await monitor()).toBe(HOST_DECLINED_CODE);
+        expect(await isFull()).toBe(true);
         expect(await replica.run('start')).toBe('0');
       });
 

@@ -1,9 +1,9 @@
 import { execFile, execFileSync, spawn } from 'node:child_process';
+import { on, once } from 'node:events';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import type { Readable } from 'node:stream';
 import { SupervisedProcess } from '@holdfast/agent-sdk';
+import { RESIDENT_ACTION, type ResidentMessage } from '@holdfast/protocol';
 import { type CopyReport, replicaReportFromText } from '@holdfast/replication';
 import { onTestFinished } from 'vitest';
 import { sh } from './built-agents.ts';
@@ -70,19 +70,21 @@ loose_innodb_redo_log_capacity = 8M
     return this.run('monitor', 2000);
   }
 
-  /** Starts the agent's long-lived process for one test. Returns a function that has it run a monitor. */
-  async host(): Promise<() => Promise<number>> {
+  /** Starts the agent's resident process for one test. Returns a function that has it run a monitor. */
+  async resident(): Promise<() => Promise<number>> {
     const environment = this.#environment(2000);
-    const child = spawn('ip', [...this.#inNamespace, this.#program, 'host'], {
+    const child = spawn('ip', [...this.#inNamespace, this.#program, RESIDENT_ACTION], {
       env: environment,
-      stdio: ['pipe', 'ignore', 'inherit', 'pipe'],
+      detached: true,
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
-    onTestFinished(() => void child.stdin?.end());
-    const lines = createInterface({ input: child.stdio[3] as Readable })[Symbol.asyncIterator]();
-    await lines.next();
+    onTestFinished(() => child.disconnect());
+    await once(child, 'message');
     return async () => {
-      child.stdin?.write(`${JSON.stringify({ id: 1, action: 'monitor', environment })}\n`);
-      return JSON.parse((await lines.next()).value ?? '').code;
+      const messages = on(child, 'message', { close: ['exit'] }) as AsyncIterable<[ResidentMessage]>;
+      child.send({ id: 1, action: 'monitor', environment });
+      for await (const [message] of messages) if (message.type === 'done') return message.code;
+      throw new Error('the resident process has exited');
     };
   }
 

@@ -108,11 +108,11 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
     run('monitor', 7);
   });
 
-  test('vip: a missing ip command means "not installed" only without the address', () => {
+  test('vip: the state of an address does not depend on any program', () => {
     const run = resource('vip', { ip: '192.0.2.9' });
-    run('monitor', 5, NO_PROGRAMS);
+    run('monitor', 7, NO_PROGRAMS);
     inside('ip address add 192.0.2.9/32 dev lo');
-    run('monitor', 1, NO_PROGRAMS);
+    run('monitor', 0, NO_PROGRAMS);
   });
 
   test("vip: an unreadable marker does not make the address the host's own", () => {
@@ -122,12 +122,12 @@ describe.skipIf(isMissing(needs, 'unknown states'))('an error is no evidence of 
     expect(inside('ip address').stdout).not.toContain('192.0.2.9');
   });
 
-  test('addresses: a stop fails if ip fails, and succeeds if only its record cannot be removed', () => {
+  test('addresses: a stop fails if the kernel refuses, and succeeds if only its record cannot be removed', () => {
     const run = resource('addresses', { addresses: '192.0.2.8; 192.0.2.9', nic: 'lo' });
     inside('ip link set lo up');
     run('start', 0);
-    for (const script of FAILURES)
-      run('stop', 1, standIn('ip', `[ "$1" = -json ] && exec /usr/sbin/ip "$@"; ${script}`));
+    expect(run('stop', 4, 'setpriv --bounding-set=-net_admin')).toContain('cannot remove 192.0.2.');
+    run('monitor', 0);
     expect(inside(`mount --bind -o ro ${directory} ${directory}`).status).toBe(0);
     run('stop', 0);
     expect(inside('ip address').stdout).not.toContain('192.0.2.');

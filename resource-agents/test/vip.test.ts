@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findInConfiguration } from '../shared/addresses/host-address.ts';
 import { canonicalAddress, isInNetwork } from '../shared/network/network.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
@@ -217,11 +217,39 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     await expect.poll(() => readFileSync(calls, 'utf8'), { timeout: 10_000 }).toContain('--cleanup');
   });
 
+  test.each([
+    [{ ip: '10.5.1.9', cidr_netmask: '21' }, '10.5.1.9/21 brd +'],
+    [{ ip: '10.5.1.9', cidr_netmask: '21', broadcast: '-', scope: 'link' }, '10.5.1.9/21 brd - scope link'],
+    [{ ip: '10.5.1.9', cidr_netmask: '31', label: 'eth0:x' }, '10.5.1.9/31 brd + label eth0:x'],
+    [{ ip: '10.5.1.9', cidr_netmask: '24', broadcast: '10.5.1.77' }, '10.5.1.9/24 brd 10.5.1.77'],
+    [{ ip: '10.5.1.9', cidr_netmask: '24', peer: '10.5.2.1' }, '10.5.1.9 peer 10.5.2.1/24 brd +'],
+    [{ ip: '127.5.1.9', broadcast: 'none', noprefixroute: 'true' }, '127.5.1.9/32 noprefixroute'],
+    [{ ip: 'fd05::9', cidr_netmask: '64' }, 'fd05::9/64 nodad preferred_lft 0'],
+    [{ ip: 'fd05::9', peer: 'fd05::1', preferred_lft: 'forever' }, 'fd05::9 peer fd05::1/128 nodad'],
+    [
+      { ip: '64:ff9b::192.0.2.1', noprefixroute: 'true' },
+      '64:ff9b::c000:201 nodad noprefixroute preferred_lft 0',
+    ],
+  ])('adds %j as ip does with "%s"', async (given, words) => {
+    const parameters = { ...given, nic: 'eth0', CRM_meta_previous_node: 'two' };
+    const state = () => sh(`ip -n ${one} address show eth0; ip -n ${one} route show table all`);
+    const before = state();
+    await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
+    const own = state();
+    await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
+    expect(state()).toBe(before);
+    sh(`ip -n ${one} address add ${words} dev eth0`);
+    onTestFinished(() => void sh(`ip -n ${one} address flush to ${given.ip}`));
+    await expect.poll(state).toBe(own);
+  });
+
   test('stops successfully if a concurrent stop has already removed the address', async () => {
     const parameters = { ip: '10.8.0.90' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
-    const quicker = `#!/bin/sh\n[ "$1 $2" = "address del" ] && /sbin/ip "$@"\nexec /sbin/ip "$@"\n`;
-    writeFileSync(join(agents.directory, 'ip'), quicker, { mode: 0o755 });
+    // The stop looks for connections between its listing and the removal.
+    const quicker = `#!/bin/sh\n/sbin/ip address flush to ${parameters.ip}/32\n`;
+    writeFileSync(join(agents.directory, 'ss'), quicker, { mode: 0o755 });
+    onTestFinished(() => rmSync(join(agents.directory, 'ss')));
     agents.wrap('twice', 'vip', `ip netns exec ${one} env PATH=${agents.directory}:$PATH`);
     await agents.expectCode('twice:vip', 'stop', parameters, 0);
     await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);

@@ -47,8 +47,7 @@ export const addresses = defineAgent({
     'them to the neighbours. A change of the set leaves the other addresses in place. Requires Linux, the ip command ' +
     'and the capabilities CAP_NET_ADMIN and CAP_NET_RAW.',
   parameters: PARAMETERS,
-  hosted: true,
-  prestarted: true,
+  resident: true,
   actions: {
     'probe-address': (context) => probeAddresses(context, addressesOf(context)),
     announce: (context) => announceAddresses(context, addressesOf(context)),

@@ -112,7 +112,7 @@ export const database = defineAgent({
     'recovery at the next start.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pgdata}/postmaster.pid',
-  hosted: true,
+  resident: true,
   times: {
     start: { timeoutMs: 120_000 },
     stop: { timeoutMs: 120_000 },

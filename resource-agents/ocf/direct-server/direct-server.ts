@@ -6,7 +6,7 @@ import {
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { listAddresses } from '../../shared/network/list-addresses.ts';
+import { listAddresses } from '../../shared/network/kernel-addresses.ts';
 import { canonicalAddress } from '../../shared/network/network.ts';
 import { isArpSuppressed, restoreSettings, suppressArp, wrongSettings } from './arp-settings.ts';
 

@@ -33,7 +33,7 @@ export const dlm = defineAgent({
     'Requires Holdfast, Linux and root.',
   parameters: {},
   pidFile: '${HA_RSCTMP}/dlm-${OCF_RESOURCE_INSTANCE}.pid',
-  hosted: true,
+  resident: true,
   times: {
     start: { timeoutMs: 90_000 },
     stop: { timeoutMs: 90_000 },

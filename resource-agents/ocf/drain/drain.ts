@@ -33,7 +33,7 @@ export const drain = defineAgent({
       reloadable: true,
     }),
   },
-  hosted: true,
+  resident: true,
   times: { stop: { timeoutMs: 60_000 } },
 
   async monitor(context) {

@@ -43,7 +43,7 @@ export const endpoint = defineAgent({
     'instance fails to start. Does not require root.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/endpoint-${OCF_RESOURCE_INSTANCE}.pid',
-  hosted: true,
+  resident: true,
   times: {
     start: { timeoutMs: 10_000 },
     stop: { timeoutMs: 10_000 },

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type Db, MongoClient, type MongoClientOptions } from 'mongodb';
-import { isHostProcess } from '../../shared/processes/host-process.ts';
+import { isResident } from '../../shared/processes/resident-process.ts';
 import { type Context, NO_KEYFILE } from './parameters.ts';
 
 /** The server is not listening or did not respond in time. Any other error shows that it is alive. */
@@ -24,7 +24,7 @@ export function isSilence(error: unknown): boolean {
   );
 }
 
-/** The server logs several lines for each login, so the long-lived process keeps its connections this long. */
+/** The server logs several lines for each login, so the resident process keeps its connections this long. */
 const REUSE_MS = 10 * 60_000;
 const kept = new Map<
   string,
@@ -56,7 +56,7 @@ export async function withServer<T>(
   const client = new MongoClient(url, options);
   try {
     const result = await request(client, Math.max(1, endMs - performance.now()), use);
-    if (isHostProcess()) kept.set(url, { client, key, sinceMs: performance.now() });
+    if (isResident()) kept.set(url, { client, key, sinceMs: performance.now() });
     return result;
   } finally {
     if (kept.get(url)?.client !== client) close(client);

@@ -1,5 +1,4 @@
 import type { CopyReport } from '@holdfast/replication';
-import { leaveHostProcess } from '../../shared/processes/host-process.ts';
 import { withServer } from './connection.ts';
 import { INITIATED, InitiationRecord } from './initiation-record.ts';
 import { UNINITIATED } from './member-report.ts';
@@ -31,7 +30,6 @@ export async function initiateIfSafe(context: Context, reports: readonly CopyRep
   if (obstacle !== undefined) return `the replica set is not initiated: ${obstacle}`;
   // A probe also runs in maintenance mode, and must change nothing.
   if (context.isProbe) return 'the replica set is not initiated';
-  leaveHostProcess();
   const isInitiator = value === undefined ? await record.create(record.ownClaim) : value === record.ownClaim;
   if (!isInitiator)
     return `another node is initiating the replica set (see the cluster option ${record.name})`;

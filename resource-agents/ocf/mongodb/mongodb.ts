@@ -15,7 +15,8 @@ export const mongodb = defineAgent({
     'primary, so the clone is not promotable. The agent never changes the members of an existing set.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/mongodb-${OCF_RESOURCE_INSTANCE}.pid',
-  hosted: true,
+  resident: true,
+  keepsConnections: true,
   times: {
     start: { timeoutMs: 600_000 },
     stop: { timeoutMs: 120_000 },

@@ -1,5 +1,4 @@
 import { AgentError, type AgentState, ReplicationBoard } from '@holdfast/agent-sdk';
-import { HOST_DECLINED_CODE } from '@holdfast/protocol';
 import type { CopyReport } from '@holdfast/replication';
 import type { Db } from 'mongodb';
 import { diskFullReason } from '../../shared/database/disk-space.ts';
@@ -100,7 +99,6 @@ async function initiationOutcome(
   try {
     return await initiateIfSafe(context, current);
   } catch (error) {
-    if (error instanceof AgentError && error.exitCode === HOST_DECLINED_CODE) throw error;
     return `the replica set could not be initiated: ${(error as Error).message}`;
   }
 }

@@ -5,7 +5,6 @@ import { AgentError, ReplicationBoard, SupervisedProcess } from '@holdfast/agent
 import { stopForeignServer } from '../../shared/database/foreign-server.ts';
 import { readPeers } from '../../shared/database/peers.ts';
 import { serverEnvironment } from '../../shared/database/server-environment.ts';
-import { leaveHostProcess } from '../../shared/processes/host-process.ts';
 import { readIfPresent, writeRunFile } from '../../shared/processes/run-files.ts';
 import { isSilence, NoResponseError, withCluster, withServer } from './connection.ts';
 import { decideStart, prepareDirectory, type StartDecision } from './data-directory.ts';
@@ -56,7 +55,6 @@ export async function startServer(context: Context): Promise<void> {
     ({ message }: Error): StartDecision => ({ obstacle: `its data cannot be verified: ${message}` }),
   );
   if ('obstacle' in decision) return writeRunFile(phaseFile(context), decision.obstacle);
-  leaveHostProcess();
   writeRunFile(phaseFile(context), RECOVERING);
   const identity = await serverUser(context);
   prepareDirectory(context, identity, decision.isJoining);

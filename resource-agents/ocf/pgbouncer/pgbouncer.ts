@@ -17,7 +17,7 @@ export const pgbouncer = defineAgent({
     'Pauses the poolers before a planned demotion of a PostgreSQL primary, and repoints and resumes them after a ' +
     'promotion. Colocate it with the primary, and order it after the promotion. It does not run PgBouncer itself.',
   parameters: PARAMETERS,
-  prestarted: true,
+  resident: true,
   times: {
     start: { timeoutMs: 30_000 },
     stop: { timeoutMs: 30_000 },

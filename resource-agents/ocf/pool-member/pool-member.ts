@@ -11,7 +11,7 @@ import {
 import { formatEndpoint, type PoolServer } from '@holdfast/pool';
 import { awaitClients } from '../../shared/draining/await-clients.ts';
 import { PlannedWait } from '../../shared/draining/planned-wait.ts';
-import { listAddresses } from '../../shared/network/list-addresses.ts';
+import { listAddresses } from '../../shared/network/kernel-addresses.ts';
 import { isInNetwork } from '../../shared/network/network.ts';
 import { PoolRegistry } from '../../shared/pool/pool-registry.ts';
 

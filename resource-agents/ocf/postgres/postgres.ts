@@ -59,8 +59,7 @@ export const postgres = defineAgent({
     'Requires PostgreSQL 13 or later.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pgdata}/postmaster.pid',
-  hosted: true,
-  prestarted: true,
+  resident: true,
   times: {
     start: { timeoutMs: 60_000 },
     stop: { timeoutMs: 120_000 },

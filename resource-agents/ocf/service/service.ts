@@ -17,8 +17,8 @@ import {
 import { invalidCheckIn, problemToReport, serviceProblem, unsafeCheck } from '@holdfast/executor/host';
 import { watchForErrorLine } from './startup-output.ts';
 
-/** Set during a start, which ends with a monitor. A process of the agent runs one operation. */
-let startupError: (() => string | undefined) | undefined;
+/** The error line of the command that a start has run. That action ends with a monitor. */
+const startupErrors = new WeakMap<object, () => string | undefined>();
 
 const STOP_SIGNALS = ['TERM', 'INT', 'QUIT', 'HUP', 'USR1', 'USR2', 'KILL'] as const;
 
@@ -102,7 +102,7 @@ export const service = defineAgent({
     'process and all its child processes. Does not require root.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pidfile:-${HA_RSCTMP}/service-${OCF_RESOURCE_INSTANCE}.pid}',
-  hosted: true,
+  resident: true,
   times: {
     start: { timeoutMs: 20_000 },
     stop: { timeoutMs: 20_000 },
@@ -131,7 +131,7 @@ export const service = defineAgent({
       // A clean stop removes the pid file, so a leftover file means that the command exited by itself.
       if (strays.length === 0 && context.operation === 'monitor' && existsSync(context.pidFile))
         throw new AgentError(`the command has exited; see ${logFileOf(context)}`, EXIT_CODE.notRunning);
-      const errorLine = strays.length === 0 ? startupError?.() : undefined;
+      const errorLine = strays.length === 0 ? startupErrors.get(context)?.() : undefined;
       if (errorLine !== undefined) throw new AgentError(exitedMessage(context, errorLine));
       if (strays.length === 0) return 'stopped';
       throw new AgentError(
@@ -145,7 +145,8 @@ export const service = defineAgent({
 
   async start(context) {
     const supervised = new SupervisedProcess(context);
-    startupError = watchForErrorLine(logFileOf(context));
+    const startupError = watchForErrorLine(logFileOf(context));
+    startupErrors.set(context, startupError);
     await supervised.start({
       command: '/bin/sh',
       args: ['-c', context.parameters.command],
@@ -158,7 +159,7 @@ export const service = defineAgent({
     let problem: string | undefined;
     const serves = await context.waitUntil(async () => {
       if (pid === undefined || findProcess(pid) === undefined)
-        throw new AgentError(exitedMessage(context, startupError?.()));
+        throw new AgentError(exitedMessage(context, startupError()));
       const { remainingMs } = context;
       const latest = await readinessProblem(context);
       if (latest !== undefined) problem = problemToReport(problem, latest, remainingMs);

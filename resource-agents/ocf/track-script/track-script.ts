@@ -99,7 +99,7 @@ export const trackScript = defineAgent({
     'ocf:holdfast:tracker resources of the same node. A failing command is not a failure of this resource.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/track-script-${OCF_RESOURCE_INSTANCE}.pid',
-  hosted: true,
+  resident: true,
   times: {
     start: { timeoutMs: 60_000 },
     stop: { timeoutMs: 20_000 },

@@ -126,7 +126,7 @@ export const tracker = defineAgent({
     'node attribute for a location rule. Runs notify scripts when the node becomes master or backup, or has a fault.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/tracker-${OCF_RESOURCE_INSTANCE}.pid',
-  hosted: true,
+  resident: true,
   times: {
     start: { timeoutMs: 60_000 },
     stop: { timeoutMs: 60_000 },

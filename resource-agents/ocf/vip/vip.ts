@@ -70,8 +70,7 @@ export const vip = defineAgent({
     'Adds an IPv4 or IPv6 address to an interface and announces it with gratuitous ARP or unsolicited neighbour ' +
     'advertisements. Requires Linux, the ip command and the capabilities CAP_NET_ADMIN and CAP_NET_RAW.',
   parameters: PARAMETERS,
-  hosted: true,
-  prestarted: true,
+  resident: true,
   actions: {
     'probe-address': (context) => probeAddresses(context, [foreignAddress(context)]),
     announce: (context) => announceAddresses(context, [foreignAddress(context)]),

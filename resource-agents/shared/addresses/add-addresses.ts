@@ -1,4 +1,5 @@
 import { AgentError } from '@holdfast/agent-sdk';
+import { addition } from '../network/kernel-addresses.ts';
 import type { AddressSet } from './address-set.ts';
 import { addressFinder, changeAddresses, listInterfaces, replaceListing } from './host-interfaces.ts';
 import type { AddressOnInterface } from './neighbours.ts';
@@ -7,10 +8,9 @@ import { deleteAddresses } from './stop-set.ts';
 
 /** Timeout of duplicate address detection, which takes the kernel about a second by default. */
 const DAD_TIMEOUT_MS = 8000;
-const EXISTS = /File exists|already assigned/;
 
 /**
- * Adds addresses in one batch, and waits until they are usable.
+ * Adds addresses, and waits until they are usable.
  * @param unchecked the addresses that another host may have. The kernel checks those of IPv6, all at the same time.
  * @throws AgentError
  */
@@ -19,32 +19,34 @@ export async function addAddresses(
   addresses: readonly RecordedAddress[],
   unchecked: readonly AddressOnInterface[],
 ): Promise<void> {
+  if (addresses.length === 0) return;
   const keys = new Set(unchecked.map(({ address, on }) => keyOf(address, on.ifname)));
   const needsDad = ({ ip: { address }, nic }: RecordedAddress) =>
     address.includes(':') && keys.has(keyOf(address, nic));
-  await changeAddresses(
-    set,
-    addresses.map((each) => addition(each, needsDad(each))),
-    EXISTS,
-  );
+  const interfaces = new Map((await listInterfaces(set)).map((on) => [on.ifname, on]));
+  const changes = addresses.map((each) => {
+    const on = interfaces.get(each.nic);
+    if (on === undefined) throw new AgentError(`interface ${each.nic} no longer exists`);
+    return addition(each.ip, each.prefix, on, needsDad(each));
+  });
+  changeAddresses(set, changes);
   const tentative = addresses.filter(needsDad);
   if (tentative.length > 0) await awaitDad(set, tentative);
 }
 
-/** Returns the arguments of `ip` that add an address. */
-export function addition({ ip, nic, prefix }: RecordedAddress, needsDad = false): string[] {
-  const { address, label, broadcast = 'none', scope, peer, noprefixroute, preferredLifetime = '0' } = ip;
-  const ipv4 = broadcast === 'none' ? [] : ['brd', broadcast];
-  const ipv6 = ['preferred_lft', preferredLifetime, ...(needsDad ? [] : ['nodad'])];
-  return [
-    ...['address', 'add'],
-    ...(peer === undefined ? [`${address}/${prefix}`] : [address, 'peer', `${peer}/${prefix}`]),
-    ...(address.includes(':') ? ipv6 : ipv4),
-    ...(label === undefined ? [] : ['label', label]),
-    ...(scope === undefined ? [] : ['scope', scope]),
-    ...(noprefixroute ? ['noprefixroute'] : []),
-    ...['dev', nic],
-  ];
+/** Returns a text that is equal for two entries if the kernel would get the same address with the same options. */
+export function optionsOf({ ip, nic, prefix }: RecordedAddress): string {
+  const {
+    address,
+    label,
+    broadcast = 'none',
+    scope,
+    peer,
+    noprefixroute = false,
+    preferredLifetime = '0',
+  } = ip;
+  const ofFamily = address.includes(':') ? preferredLifetime : broadcast;
+  return JSON.stringify([address, prefix, nic, peer, ofFamily, label, scope, noprefixroute]);
 }
 
 async function awaitDad(set: AddressSet, addresses: readonly RecordedAddress[]): Promise<void> {
@@ -66,7 +68,7 @@ async function awaitDad(set: AddressSet, addresses: readonly RecordedAddress[]):
   await set.context.waitUntil(isSettled, Math.min(DAD_TIMEOUT_MS, set.context.remainingMs));
   const { all, failed, pending } = await look();
   if (failed === undefined && pending === undefined) return;
-  await deleteAddresses(
+  deleteAddresses(
     set,
     all.flatMap(({ found }) => found ?? []),
   );

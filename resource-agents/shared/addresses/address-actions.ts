@@ -6,7 +6,7 @@ import {
   EXIT_CODE,
 } from '@holdfast/agent-sdk';
 import type { VirtualIp } from '@holdfast/model';
-import { listAddresses } from '../network/list-addresses.ts';
+import { listAddresses } from '../network/kernel-addresses.ts';
 import { isInNetwork, linkProblem, type NetworkInterface } from '../network/network.ts';
 import { addressFinder } from './host-interfaces.ts';
 import { type AddressOnInterface, announceOnce, findOtherHolder } from './neighbours.ts';

@@ -1,20 +1,29 @@
-import { join } from 'node:path';
-import { SupervisedProcess } from '@holdfast/agent-sdk';
+import { spawn } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ActionResult, EXIT_CODE } from '@holdfast/agent-sdk';
+import { isResident } from '../processes/resident-process.ts';
+import { readIfPresent, writeRunFile } from '../processes/run-files.ts';
+import { announceAddresses } from './address-actions.ts';
 import type { AddressSet } from './address-set.ts';
-import { hasNeighbours } from './neighbour-protocols.ts';
 import { type AddressOnInterface, announceOnce } from './neighbours.ts';
+import { runFile, updateMarker } from './set-record.ts';
 
-/** The first argument of the agent's program that makes it repeat an announcement. The second is the count. */
+/** The first argument of the agent's program that makes it repeat an announcement. The second is a `Repetition`. */
 export const REPEAT_ARGUMENT = 'repeat-announcement';
 
-/** Returns the background process that announces a resource's addresses. */
-function announcer({ context, filePrefix }: AddressSet): SupervisedProcess {
-  return new SupervisedProcess({ pidFile: join(context.runFolder, `${filePrefix}-announcer.pid`) });
+/** Announcements continue only while the file has the token, so that any process can end them. */
+export interface Repetition {
+  readonly file: string;
+  readonly token: string;
+  readonly count: number;
 }
 
+const PAUSE_MS = 1000;
+
 /** Ends the announcements, which could direct neighbours back to this node after the addresses have moved. */
-export async function stopAnnouncing(set: AddressSet): Promise<void> {
-  if (announcer(set).find()) await announcer(set).stop({ signal: 'SIGKILL', graceMs: 0 });
+export function stopAnnouncing(set: AddressSet): void {
+  updateMarker(set, () => rmSync(runFile(set, 'announcing'), { force: true }));
 }
 
 /** Announces the addresses at once, and then once per second in the background. A failure is only logged. */
@@ -24,25 +33,43 @@ export async function announce(
   times: number,
 ): Promise<void> {
   const { context } = set;
-  if (times === 0 || !targets.some(({ on }) => hasNeighbours(on))) return;
-  const isMonitor = context.operation === 'monitor';
+  if (times === 0 || !targets.some(({ on }) => on.hasNeighbours)) return;
   // Monitors do not warn, or they would log this every few seconds.
   const logFailure = (error: Error) =>
-    context.log(isMonitor ? 'debug' : 'warn', `cannot announce ${set.heldName}: ${error.message}`);
+    context.log(
+      context.operation === 'monitor' ? 'debug' : 'warn',
+      `cannot announce ${set.heldName}: ${error.message}`,
+    );
   // The repetitions follow a failure too: IPv6 cannot send until the link-local address has passed its check.
   await announceOnce(targets).catch(logFailure);
+  if (times === 1) return;
+  const token = `${process.pid} ${performance.now()}`;
+  const repetition = { file: runFile(set, 'announcing'), token, count: times - 1 };
   try {
-    // A start does not look for an earlier announcer: the search reads every process.
-    if (times === 1 || (isMonitor && announcer(set).find() !== undefined)) return;
-    // The shell waits, so that the startup of Node.js does not compete with the rest of a failover.
-    const program = [process.execPath, process.argv[1] ?? '', REPEAT_ARGUMENT, String(times - 1)];
-    await announcer(set).start({
-      command: '/bin/sh',
-      args: ['-c', 'sleep 1; exec "$@"', 'sh', ...program],
-      env: context.environment,
-      logFile: '/dev/null',
-    });
+    writeRunFile(repetition.file, token);
   } catch (error) {
-    logFailure(error as Error);
+    return logFailure(error as Error);
+  }
+  if (isResident()) void repeat(repetition, () => announceAddresses(context, set.addresses), { ref: false });
+  else {
+    const args = [process.argv[1] ?? '', REPEAT_ARGUMENT, JSON.stringify(repetition)];
+    const options = { detached: true, stdio: 'ignore', env: context.environment } as const;
+    spawn(process.execPath, args, options).on('error', logFailure).unref();
+  }
+}
+
+/** Ends early if the host has none of the addresses any more. */
+export async function repeat(
+  { file, token, count }: Repetition,
+  announceAgain: () => Promise<ActionResult>,
+  timerOptions = { ref: true },
+): Promise<void> {
+  for (let left = count; left > 0; left--) {
+    await sleep(PAUSE_MS, undefined, timerOptions);
+    try {
+      if (readIfPresent(file) !== token || (await announceAgain()).code === EXIT_CODE.notRunning) return;
+    } catch {
+      // The link may work by the next time.
+    }
   }
 }

@@ -1,17 +1,10 @@
-import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type AgentContext, AgentError, NotInstalledError, PermissionError } from '@holdfast/agent-sdk';
+import { type AgentContext, AgentError } from '@holdfast/agent-sdk';
 import type { VirtualIp } from '@holdfast/model';
-import { runIpBatch } from '../network/ip-batch.ts';
-import { LIST_ADDRESSES, listAddresses } from '../network/list-addresses.ts';
-import {
-  canonicalAddress,
-  type InterfaceAddress,
-  linkProblem,
-  type NetworkInterface,
-} from '../network/network.ts';
+import { type AddressChange, applyChanges, listAddresses } from '../network/kernel-addresses.ts';
+import { type InterfaceAddress, linkProblem, type NetworkInterface } from '../network/network.ts';
 import type { AddressSet } from './address-set.ts';
-import { addedTest, keyOf } from './set-record.ts';
+import { keyOf } from './set-record.ts';
 
 /** An address that the host has. */
 export interface FoundAddress {
@@ -25,7 +18,7 @@ export const FLAP_MS = 100;
 
 /**
  * Each action's latest listing of the interfaces, until the action changes an address or waits for a change. A start
- * needs the listing four times before it adds the addresses, and each run of `ip` adds to the outage.
+ * needs the listing four times before it adds the addresses.
  */
 const listings = new WeakMap<AgentContext, readonly NetworkInterface[]>();
 const indexes = new WeakMap<readonly NetworkInterface[], ReadonlyMap<string, FoundAddress>>();
@@ -34,7 +27,7 @@ const indexes = new WeakMap<readonly NetworkInterface[], ReadonlyMap<string, Fou
 export async function listInterfaces(set: AddressSet): Promise<readonly NetworkInterface[]> {
   const known = listings.get(set.context);
   if (known !== undefined) return known;
-  const all = await listAddresses(set.context, (code, stderr) => ipError(set, LIST_ADDRESSES, code, stderr));
+  const all = await listAddresses(set.context);
   listings.set(set.context, all);
   return all;
 }
@@ -45,16 +38,11 @@ export function replaceListing({ context }: AddressSet, all?: readonly NetworkIn
   else listings.set(context, all);
 }
 
-/** Runs commands of `ip` that change addresses. @throws AgentError */
-export async function changeAddresses(
-  set: AddressSet,
-  commands: readonly (readonly string[])[],
-  isDone: RegExp,
-): Promise<void> {
-  if (commands.length === 0) return;
+/** @throws AgentError */
+export function changeAddresses(set: AddressSet, changes: readonly AddressChange[]): void {
+  if (changes.length === 0) return;
   replaceListing(set);
-  const failure = await runIpBatch(set.context, commands, { isDone });
-  if (failure !== undefined) throw ipError(set, commands[failure.index] ?? [], failure.code, failure.stderr);
+  applyChanges(changes);
 }
 
 /** Examines the interfaces until the result is no error, and returns the last result. */
@@ -84,7 +72,7 @@ function indexOf(all: readonly NetworkInterface[]): Map<string, FoundAddress> {
   const index = new Map<string, FoundAddress>();
   for (const on of all)
     for (const listed of on.addr_info) {
-      const address = canonicalListed(listed);
+      const address = listed.local;
       for (const key of [keyOf(address), keyOf(address, on.ifname)])
         if (!index.has(key)) index.set(key, { address, on, listed });
     }
@@ -118,29 +106,4 @@ export function linkOf(nic: string, all: readonly NetworkInterface[]): NetworkIn
   if (on === undefined) return new AgentError(`interface ${nic} no longer exists`);
   const problem = linkProblem(on);
   return problem === undefined ? on : new AgentError(problem);
-}
-
-/** `ip` prints the canonical form, except for an IPv6 address that embeds an IPv4 one. Parsing all would be slow. */
-function canonicalListed({ local }: InterfaceAddress): string {
-  return local.includes(':') && local.includes('.') ? (canonicalAddress(local) ?? local) : local;
-}
-
-function ipError(set: AddressSet, args: readonly string[], code: number, errorOutput: string): AgentError {
-  if (code === 127) {
-    // The cluster takes a probe's "not installed" for "stopped".
-    const message = 'the ip command is not installed';
-    return mayHoldAddress(set) ? new AgentError(message) : new NotInstalledError(message);
-  }
-  const message = `ip ${args.join(' ')}: ${errorOutput}`;
-  return /Operation not permitted/.test(errorOutput) ? new PermissionError(message) : new AgentError(message);
-}
-
-/** Looks for the addresses without `ip`. Node.js omits interfaces that have no carrier, so the record counts too. */
-function mayHoldAddress(set: AddressSet): boolean {
-  const all = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
-  const present = new Set(all.map(({ address }) => canonicalAddress(address)));
-  const wasAdded = addedTest(set);
-  return (
-    set.routing.length > 0 || set.addresses.some(({ address }) => wasAdded(address) || present.has(address))
-  );
 }

@@ -9,7 +9,7 @@ import { findRemovable } from './stop-set.ts';
 
 /** Resets the connections at once, because their next packet would reach a host that does not know them. */
 export async function handOverSet(set: AddressSet): Promise<void> {
-  await stopAnnouncing(set);
+  stopAnnouncing(set);
   if (!set.context.parameters.reset_connections) return;
   const addresses = (await findRemovable(set, readRecord(set))).map(({ address }) => address);
   await resetConnections(set.context, addresses);

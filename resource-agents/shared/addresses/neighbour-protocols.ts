@@ -59,11 +59,6 @@ const DISCOVERY_FILTER: readonly FilterInstruction[] = [
   [BPF.return, 0, 0, 0],
 ];
 
-/** Whether hosts on this interface resolve addresses at all. They do not on a tunnel or the loopback interface. */
-export function hasNeighbours({ flags }: NetworkInterface): boolean {
-  return !flags.some((flag) => ['NOARP', 'LOOPBACK', 'POINTOPOINT'].includes(flag));
-}
-
 /** Runs `use` with the protocol of an address family on one interface. @throws AgentError */
 export async function withProtocol<T>(
   { isIpv6, on }: { readonly isIpv6: boolean; readonly on: NetworkInterface },
@@ -90,7 +85,7 @@ function arp(socket: RawSocket, on: NetworkInterface): NeighbourProtocol {
   const own = hardwareBytes(on.address);
   const everyone = arpDestination(on.ifindex, hardwareBytes(on.broadcast));
   socket.bind(everyone);
-  const isInfiniband = on.link_type === 'infiniband';
+  const { isInfiniband } = on;
   const request = (address: string, target: string) =>
     socket.send(arpRequest({ address, hardware: own, isInfiniband }, target), everyone);
   return {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { addressBytes } from '@holdfast/model';
 import type { NetworkInterface } from '../network/network.ts';
-import { type Answer, hasNeighbours, type NeighbourProtocol, withProtocol } from './neighbour-protocols.ts';
+import { type Answer, type NeighbourProtocol, withProtocol } from './neighbour-protocols.ts';
 
 export interface AddressOnInterface {
   readonly address: string;
@@ -80,7 +80,7 @@ function linksOf(targets: readonly AddressOnInterface[]): Link[] {
     links.set(key, link);
     link.addresses.push(address);
   }
-  return [...links.values()].filter(({ on }) => hasNeighbours(on));
+  return [...links.values()].filter(({ on }) => on.hasNeighbours);
 }
 
 async function probeLink(

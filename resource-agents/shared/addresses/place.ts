@@ -38,5 +38,5 @@ export function findPlace(
 
 /** Returns the names of the interfaces that are switched on but have no carrier. */
 export function withoutCarrier(all: readonly NetworkInterface[]): string[] {
-  return all.filter(({ flags }) => flags.includes('NO-CARRIER')).map(({ ifname }) => ifname);
+  return all.filter(({ isUp, hasCarrier }) => isUp && !hasCarrier).map(({ ifname }) => ifname);
 }

@@ -1,5 +1,5 @@
 import { runIpBatch } from '../network/ip-batch.ts';
-import { listAddresses } from '../network/list-addresses.ts';
+import { listAddresses } from '../network/kernel-addresses.ts';
 import type { AddressSet } from './address-set.ts';
 import { addressFinder, type FoundAddress } from './host-interfaces.ts';
 

@@ -3,7 +3,7 @@ import { type AgentContext, AgentError, ArgumentError } from '@holdfast/agent-sd
 import type { SkippedEntries } from '@holdfast/model';
 import type { NetworkInterface } from '../network/network.ts';
 import { deleteRouting, validateRouting } from '../network/routing.ts';
-import { addAddresses, addition } from './add-addresses.ts';
+import { addAddresses, optionsOf } from './add-addresses.ts';
 import { rejectAddressesInUse } from './address-conflicts.ts';
 import { type AddressSet, isRestore } from './address-set.ts';
 import { announce } from './announcer.ts';
@@ -108,10 +108,9 @@ async function converge(
   const all = await listInterfaces(set);
   const find = addressFinder(all);
   const locate = ({ ip: { address }, nic }: RecordedAddress) => find({ address, nic });
-  const commandOf = (entry: RecordedAddress) => addition(entry).join(' ');
-  const wanted = new Set(before.addresses.length === 0 ? [] : targets.map(({ entry }) => commandOf(entry)));
+  const wanted = new Set(before.addresses.length === 0 ? [] : targets.map(({ entry }) => optionsOf(entry)));
   // The kernel cannot change the options of an address, so such a change deletes that address and adds it again.
-  const outdated = before.addresses.filter((each) => !wanted.has(commandOf(each)));
+  const outdated = before.addresses.filter((each) => !wanted.has(optionsOf(each)));
   const deleted = withoutHostAddresses(
     set,
     outdated.flatMap((each) => locate(each) ?? []),
@@ -142,7 +141,7 @@ async function converge(
   });
   const oldRouting = routingDifference(before.routing, set.routing);
   await deleteRouting(context, oldRouting);
-  await deleteAddresses(set, deleted);
+  deleteAddresses(set, deleted);
   const record = {
     addresses,
     routing: routingDifference(before.routing, oldRouting),

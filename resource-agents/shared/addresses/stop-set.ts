@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { AgentContext } from '@holdfast/agent-sdk';
+import { deletion } from '../network/kernel-addresses.ts';
 import { deleteRouting } from '../network/routing.ts';
 import type { AddressSet } from './address-set.ts';
 import { stopAnnouncing } from './announcer.ts';
@@ -18,15 +19,12 @@ import { addedTest, readRecord, type SetRecord, withRecordedNics } from './set-r
 import { deleteAttempted } from './set-routing.ts';
 import { withoutSkipped } from './skipped-entries.ts';
 
-/** The messages of `ip` for an address that is gone. A concurrent stop under an old name may have removed it. */
-const GONE = /Cannot assign requested address|ddress not found|Cannot find device/;
-
 /** The actions whose stop has succeeded. The record cannot show that, because the disk may be read-only. */
 const completedStops = new WeakSet<AgentContext>();
 
 /** Removes the routes and addresses, also those that only the record names. @throws AgentError */
 export async function stopSet(set: AddressSet): Promise<void> {
-  await stopAnnouncing(set);
+  stopAnnouncing(set);
   const record = readRecord(set);
   const all = await listInterfaces(set);
   const found = await findRemovable(set, record);
@@ -37,7 +35,7 @@ export async function stopSet(set: AddressSet): Promise<void> {
   await withoutConnections(set, leaving, async () => {
     await deleteAttempted(set, record?.attempted ?? []);
     await deleteRouting(set.context, record?.routing ?? []);
-    await deleteAddresses(set, found);
+    deleteAddresses(set, found);
   });
   // The kernel has confirmed the removal, and the next node is waiting. Other entries for an address stay listed.
   replaceListing(set, remaining);
@@ -83,14 +81,17 @@ export function withoutHostAddresses(set: AddressSet, found: readonly FoundAddre
   });
 }
 
-/** Deletes addresses in one batch, without taking any other with them. @throws AgentError */
-export async function deleteAddresses(set: AddressSet, found: readonly FoundAddress[]): Promise<void> {
+/** Deletes addresses without taking any other with them. @throws AgentError */
+export function deleteAddresses(set: AddressSet, found: readonly FoundAddress[]): void {
   const primary = found.filter(({ listed }) => !listed.secondary);
   const subnets = primary.filter(({ address, listed }) => !address.includes(':') && listed.prefixlen < 32);
   for (const nic of new Set(subnets.map(({ on }) => on.ifname))) promoteSecondaries(set, nic);
   // The secondary addresses go first, which spares the kernel the promotion of each.
   const ordered = [...found.filter(({ listed }) => listed.secondary), ...primary];
-  await changeAddresses(set, ordered.map(deletion), GONE);
+  changeAddresses(
+    set,
+    ordered.map(({ listed, on }) => deletion(listed, on)),
+  );
 }
 
 /**
@@ -105,10 +106,4 @@ function promoteSecondaries({ context }: AddressSet, nic: string): void {
   } catch (error) {
     context.log('warn', `other addresses of the subnet may be deleted too: ${(error as Error).message}`);
   }
-}
-
-/** Returns the arguments of `ip` that remove an address. The kernel matches an address together with its peer. */
-function deletion({ on, listed: { local, address: peer, prefixlen } }: FoundAddress): string[] {
-  const which = peer === undefined ? [`${local}/${prefixlen}`] : [local, 'peer', `${peer}/${prefixlen}`];
-  return ['address', 'del', ...which, 'dev', on.ifname];
 }

@@ -5,7 +5,7 @@ import {
   NotConfiguredError,
   runAgent,
 } from '@holdfast/agent-sdk';
-import { isHostProcess, leaveHostProcess } from '../processes/host-process.ts';
+import { isResident } from '../processes/resident-process.ts';
 import { findProgram } from './data-directory.ts';
 import { type Context, type Flavor, withFlavor } from './flavor.ts';
 import { idleState } from './idle-server.ts';
@@ -40,8 +40,8 @@ export function commonDefinition(
       'A replica is promoted only if it has every commit that was acknowledged to a client. Diverged data is ' +
       'moved aside, never deleted. With notify=true, the replicas follow a new primary without waiting for a monitor.',
     pidFile: `\${HA_RSCTMP}/${flavor.name}-\${OCF_RESOURCE_INSTANCE}.pid`,
-    hosted: true,
-    prestarted: true,
+    resident: true,
+    keepsConnections: true,
     times: {
       start: { timeoutMs: 120_000 },
       stop: { timeoutMs: 120_000 },
@@ -66,10 +66,9 @@ export function commonDefinition(
     }),
 
     monitor: bound(async (context) => {
-      const idle = isHostProcess() ? await idleState(context).catch(() => undefined) : undefined;
-      if (idle) return idle;
-      leaveHostProcess();
-      return new Instance(context).monitor();
+      const mayBeIdle = isResident() && context.operation === 'monitor' && context.intervalMs > 0;
+      const idle = mayBeIdle ? await idleState(context).catch(() => undefined) : undefined;
+      return idle ?? new Instance(context).monitor();
     }),
     start: bound((context) => new Instance(context).start()),
     stop: bound((context) => new Instance(context).stop()),

@@ -12,8 +12,8 @@ import { clientSessions } from './sessions.ts';
 import { volumesOf } from './volumes.ts';
 
 /*
- * A full monitor starts some twenty programs, and must not be interrupted. The long-lived process therefore only
- * compares the server's state and the nodes' reports with those at the last full monitors. While all are healthy and
+ * A full monitor starts some twenty programs. Most monitors of the resident process therefore only
+ * compare the server's state and the nodes' reports with those at the last full monitors. While all are healthy and
  * unchanged, another would do nothing.
  */
 

@@ -6,7 +6,7 @@ import type { Context, Row } from './flavor.ts';
 import { parseRows, Sql } from './sql.ts';
 
 const END = 'end_of_answer';
-/** The daemon gives the long-lived process a second. */
+/** A server that is slower than this gets a full monitor. */
 const ANSWER_MS = 700;
 
 /** A connection to the local server that serves many queries, one at a time, and keeps them out of the general log. */

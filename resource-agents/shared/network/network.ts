@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { addressBytes } from '@holdfast/model';
 
-/** An address as `ip -json address show` prints it. */
+/** An address of the host, in canonical form. */
 export interface InterfaceAddress {
   readonly local: string;
   /** The peer of a point-to-point address. */
@@ -15,32 +15,25 @@ export interface InterfaceAddress {
   readonly secondary?: boolean;
 }
 
-/** An interface as `ip -json address show` prints it. */
 export interface NetworkInterface {
   readonly ifname: string;
   readonly ifindex: number;
-  readonly link_type?: string;
+  readonly isInfiniband: boolean;
+  readonly isUp: boolean;
+  readonly hasCarrier: boolean;
+  /** Whether hosts on this interface resolve addresses at all. They do not on a tunnel or the loopback interface. */
+  readonly hasNeighbours: boolean;
   /** Hardware address. */
-  readonly address?: string;
+  readonly address: string | undefined;
   /** Hardware address that reaches all neighbours. */
-  readonly broadcast?: string;
-  readonly flags: readonly string[];
+  readonly broadcast: string | undefined;
   readonly addr_info: readonly InterfaceAddress[];
 }
 
-/** Parses the output of `ip -json address show`. */
-export function parseInterfaces(json: string): NetworkInterface[] {
-  // ip prints an empty object for each interface that a filter left out.
-  const all = JSON.parse(json) as Partial<NetworkInterface>[];
-  return all.filter((each): each is NetworkInterface => each.ifname !== undefined);
-}
-
 /** Returns the reason why an interface cannot carry traffic, if there is one. */
-export function linkProblem({ ifname, flags }: NetworkInterface): string | undefined {
-  if (!flags.includes('UP')) return `interface ${ifname} is down`;
-  return flags.includes('NO-CARRIER')
-    ? `the link of ${ifname} is down: check the cable and the switch`
-    : undefined;
+export function linkProblem({ ifname, isUp, hasCarrier }: NetworkInterface): string | undefined {
+  if (!isUp) return `interface ${ifname} is down`;
+  return hasCarrier ? undefined : `the link of ${ifname} is down: check the cable and the switch`;
 }
 
 /** Returns the canonical form of an IP address, or undefined if the string is not one. */

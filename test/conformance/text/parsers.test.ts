@@ -29,10 +29,11 @@ import { parsePattern } from '../../../packages/shared/text/src/pattern/syntax.t
 import { decodeRequest, RECORD_BYTES } from '../../../resource-agents/ocf/dlm/plock-record.ts';
 import * as mariadb from '../../../resource-agents/ocf/mariadb/gtid.ts';
 import * as mysql from '../../../resource-agents/ocf/mysql/gtid-set.ts';
-import { attributesIn, messagesIn, udpFlowOf } from '../../../resource-agents/ocf/pool/conntrack-netlink.ts';
+import { udpFlowOf } from '../../../resource-agents/ocf/pool/conntrack-netlink.ts';
 import { readTable } from '../../../resource-agents/ocf/pool/ipvs-rules.ts';
 import { endOfWal } from '../../../resource-agents/ocf/postgres/wal-position.ts';
 import { parseTracks } from '../../../resource-agents/ocf/tracker/tracks.ts';
+import { attributesIn, messagesIn } from '../../../resource-agents/shared/network/netlink.ts';
 import { ROOT } from '../../harness/paths.ts';
 import { scaled } from '../../harness/timing.ts';
 import { mutatedBytes, mutatedText } from './mutations.ts';

@@ -19,5 +19,5 @@ export interface CurrentAction {
   kill?: string;
 }
 
-/** A hosted agent runs the actions of several resources at once, so this cannot be a plain variable. */
+/** A process can run the actions of several resources at once, so this cannot be a plain variable. */
 export const currentAction = new AsyncLocalStorage<CurrentAction>();

@@ -32,16 +32,12 @@ export interface Agent<P extends Parameters = Parameters> {
    */
   readonly pidFile?: string;
   /**
-   * Whether one long-lived process may run the monitors of all the agent's resources, which saves a Node.js startup per
-   * monitor. The monitor must then be stateless and use only `context`, not `process.env` or module-level variables.
-   * @default false
+   * Whether a process stays loaded and runs one action after another, which saves the startup of Node.js. An action must
+   * then not depend on what another has left in a module's variables. @default false
    */
-  readonly hosted?: boolean;
-  /**
-   * Whether Holdfast keeps a few agent processes started, so that a failover does not wait for Node.js. Each runs one
-   * action. The agent's modules must not read the OCF environment while they load. @default false
-   */
-  readonly prestarted?: boolean;
+  readonly resident?: boolean;
+  /** Whether a monitor may leave connections, timers and client programs open for the next one. @default false */
+  readonly keepsConnections?: boolean;
   /** Validates the parameters and the host. Runs before start and for validate-all. @throws AgentError */
   readonly validate?: Handler<P>;
   /** Returns the resource's state on this node, without side effects. @throws AgentError if it has failed */

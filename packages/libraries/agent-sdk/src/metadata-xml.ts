@@ -29,11 +29,10 @@ ${actions.join('\n')}
 }
 
 /** Encodes Holdfast's extensions as an XML processing instruction, since the DTD has no place for them. */
-function holdfastExtensions<P extends Parameters>({ pidFile, hosted, prestarted }: Agent<P>): string {
+function holdfastExtensions<P extends Parameters>({ pidFile, resident }: Agent<P>): string {
   const facts = [
     ...(pidFile === undefined ? [] : [`pid-file="${escapeXml(pidFile)}"`]),
-    ...(hosted ? ['hosted="1"'] : []),
-    ...(prestarted ? ['prestarted="1"'] : []),
+    ...(resident ? ['resident="1"'] : []),
   ];
   return facts.length === 0 ? '' : `\n<?holdfast ${facts.join(' ')}?>`;
 }

@@ -208,7 +208,7 @@ await runAgent(defineAgent({ name: 'p', version: '1', shortText: 's', longText: 
 
 test('Holdfast extensions are written as a processing instruction, which other cluster managers ignore', () => {
   const path = '${HA_RSCTMP}/x-${OCF_RESOURCE_INSTANCE}.pid';
-  const described = metadataXml({ ...fileAgent, pidFile: path, hosted: true });
-  expect(described).toContain(`<?holdfast pid-file="${path}" hosted="1"?>`);
+  const described = metadataXml({ ...fileAgent, pidFile: path, resident: true });
+  expect(described).toContain(`<?holdfast pid-file="${path}" resident="1"?>`);
   expect(metadataXml(fileAgent)).not.toContain('<?holdfast');
 });

@@ -1,5 +1,6 @@
 /** @holdfast/protocol: peer messages, control API types and their encodings. See README.md. */
 
+export * from './agent-process.ts';
 export { errorResponse, httpStatus, responseValue } from './api-error.ts';
 export * from './audit-action.ts';
 export type * from './author.ts';
@@ -28,7 +29,6 @@ export * from './finding-catalogue.ts';
 export * from './framing.ts';
 export * from './history.ts';
 export * from './host-warning.ts';
-export * from './hosted-agent.ts';
 export * from './incident.ts';
 export * from './join-protocol.ts';
 export * from './join-token.ts';

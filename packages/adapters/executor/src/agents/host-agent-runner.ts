@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isOwnAddressAgent, OCF, OP_STATUS, STARTING } from '@holdfast/model';
 import { type AgentResult, type AgentRun, type AgentRunner, assert, type Logger } from '@holdfast/ports';
+import { CONCURRENT_ACTIONS } from '@holdfast/protocol';
 import { errorLineIn } from '@holdfast/text';
 import type { OutputRedactor } from '../secrets/output-redactor.ts';
 import { type ResolvedParameters, referencesOf } from '../secrets/resolve-secrets.ts';
@@ -27,7 +28,7 @@ export interface HostAgentRunnerOptions {
   readonly logger: Logger;
   /** HA_RSCTMP. Created at startup if missing, and emptied if the host has rebooted since its last use. */
   readonly runFolder: string;
-  /** Agent metadata, which declares whether an agent can be hosted and where its pid file is. */
+  /** Agent metadata, which declares whether an agent is resident and where its pid file is. */
   readonly metadata: MetadataCache;
   readonly redactor: OutputRedactor;
   readonly secretHost: SecretHost;
@@ -60,24 +61,12 @@ interface Entry extends QueuedRun {
 const METADATA_MAX_BYTES = 1024 * 1024;
 /** Maximum length of a failed operation's stderr that is logged. */
 const LOGGED_ERROR_LENGTH = 4096;
-const PRESTARTED_OPERATIONS: readonly string[] = [
-  'monitor',
-  'start',
-  'stop',
-  'promote',
-  'demote',
-  'notify',
-  'migrate_to',
-  'migrate_from',
-];
-/** Delay between a probe and reading the agent's metadata, so that the starts that follow the probe come first. */
-const PRESTART_DELAY_MS = 500;
+/** Delay between a probe and reading a foreign agent's metadata, so that the starts that follow the probe come first. */
+const METADATA_DELAY_MS = 500;
 /** Idempotent operations, which are safe to retry at any time. */
 const IDEMPOTENT = new Set(['monitor', 'stop']);
-/** Actions of Holdfast's address agents that the daemon runs for any address with `guarantee=availability`. */
-const ADDRESS_ACTIONS = new Set(['probe-address', 'announce']);
 /** Operations without side effects, which need not wait for other operations on the same resource. */
-const STATELESS = new Set(['meta-data', 'validate-all', ...ADDRESS_ACTIONS]);
+const STATELESS = new Set(['meta-data', 'validate-all', ...CONCURRENT_ACTIONS]);
 
 /** Runs resource agents as processes of this host. */
 export class HostAgentRunner implements AgentRunner {
@@ -205,13 +194,6 @@ export class HostAgentRunner implements AgentRunner {
         ? METADATA_MAX_BYTES
         : (invocation.maxOutputBytes ?? this.#options.maxOutputBytes ?? 65_536);
     const limits = { graceMs: this.#options.graceMs ?? 2000, killWaitMs: this.#options.killWaitMs ?? 5000 };
-    const keepsHost = ADDRESS_ACTIONS.has(run.operation) || isUrgentAddressChange(run);
-    const reuse = {
-      hosted: keepsHost || this.#isHosted(run),
-      prefersHost: this.#isDatabase(run),
-      keepsHost,
-      prestarted: keepsHost ? 0 : this.#prestartCount(run),
-    };
     const isRepeatable = run.operation === 'monitor';
     const subject =
       entry.key === undefined ? undefined : { resource: entry.key, isStart: STARTING.has(run.operation) };
@@ -222,13 +204,13 @@ export class HostAgentRunner implements AgentRunner {
       timeoutMs,
       ...limits,
       maxOutputBytes,
-      ...reuse,
+      isResident: this.#isResident(run),
       isRepeatable,
       subject,
     };
     const onDone = (report: SpawnReport, mainPid?: number) => {
       if (report.cutShort && entry.mayRetry) {
-        // Retry: a run lost with the spawner shows nothing about the service, and a failure would cause a restart or
+        // Retry: a run lost with its process shows nothing about the service, and a failure would cause a restart or
         // fencing.
         entry.mayRetry = false;
         this.#launch(entry);
@@ -236,7 +218,7 @@ export class HostAgentRunner implements AgentRunner {
       }
       entry.spawnId = undefined;
       entry.mainPid = mainPid;
-      if (report.code === OCF.notRunning) void this.#prestartAfterProbe(run, file);
+      if (report.code === OCF.notRunning) void this.#keepAfterProbe(run, file);
       this.#prepareAddressActions(run);
       void this.#onReport(entry, invocation, report);
     };
@@ -293,35 +275,22 @@ export class HostAgentRunner implements AgentRunner {
     else this.#spawn(entry, remainingMs(entry));
   }
 
-  /** Whether to use a long-lived process. Only recurring monitors are safe to retry and frequent enough for one. */
-  #isHosted(run: AgentRun): boolean {
-    if (run.operation !== 'monitor' || run.intervalMs === 0 || run.attributes.trace_ra !== undefined)
+  /** A trace is for debugging, and shows the agent as any cluster manager runs it. */
+  #isResident(run: AgentRun): boolean {
+    if (run.class !== 'ocf' || run.operation === 'meta-data' || run.attributes.trace_ra !== undefined)
       return false;
-    if (addsExclusiveRoutes(run)) return false;
-    return this.#options.metadata.of(run)?.holdfast?.hosted === true;
+    return (
+      CONCURRENT_ACTIONS.has(run.operation) || this.#options.metadata.of(run)?.holdfast?.resident === true
+    );
   }
 
-  /** A database's agent is slow to load, is monitored every few seconds, and publishes what its monitors find. */
-  #isDatabase(run: AgentRun): boolean {
-    return this.#prestartCount(run) > 1 || (run.provider === 'holdfast' && run.type === 'mongodb');
-  }
-
-  /** Returns how many processes to keep started. The recovery of a promoted instance takes several operations. */
-  #prestartCount(run: AgentRun): number {
-    if (!PRESTARTED_OPERATIONS.includes(run.operation) || run.attributes.trace_ra !== undefined) return 0;
-    const metadata = this.#options.metadata.of(run);
-    if (metadata?.holdfast?.prestarted !== true) return 0;
-    return metadata.actions.some(({ name }) => name === 'promote') ? 3 : 1;
-  }
-
-  /** Prestarts an agent after its probe, which is the only operation that a standby node runs before a failover. */
-  async #prestartAfterProbe(run: AgentRun, file: string): Promise<void> {
+  /** Starts an agent's process after its probe, which is the only operation that a standby runs before a failover. */
+  async #keepAfterProbe(run: AgentRun, file: string): Promise<void> {
     if (run.class !== 'ocf' || run.operation !== 'monitor' || this.#probed.has(file)) return;
     this.#probed.add(file);
-    await sleep(PRESTART_DELAY_MS, undefined, { ref: false });
+    if (run.provider !== 'holdfast') await sleep(METADATA_DELAY_MS, undefined, { ref: false });
     await this.#options.metadata.read(run);
-    const count = this.#prestartCount(run);
-    if (count > 0) this.#options.spawner.prestart(file, count);
+    if (this.#isResident(run)) this.#options.spawner.keepResident(file);
   }
 
   /** Starts the process that serves `probe-address` as soon as this node knows an address that may need it. */
@@ -331,16 +300,19 @@ export class HostAgentRunner implements AgentRunner {
     const isOwn = isOwnAddressAgent(run);
     if (!isOwn && (attributes.ip ?? attributes.ipv6addr) === undefined) return;
     const file = this.#options.host.locator.ocf('holdfast', isOwn ? run.type : 'vip');
-    if (file !== undefined) this.#options.spawner.keepHost(file);
+    if (file !== undefined) this.#options.spawner.keepResident(file);
   }
 
   /**
    * Returns true if the exit of the main process implies "not running", so that the monitor can be skipped. That holds
-   * if the agent declares a pid file and its monitors have no side effects.
+   * if a resident agent declares a pid file, except for a database, whose monitors publish what they find.
    */
   #exitMeansStopped(run: AgentRun): boolean {
-    if (this.#isDatabase(run)) return false;
-    return this.#isHosted(run) && this.#options.metadata.of(run)?.holdfast?.pidFile !== undefined;
+    const metadata = this.#options.metadata.of(run);
+    if (run.operation !== 'monitor' || run.intervalMs === 0 || !this.#isResident(run)) return false;
+    const isMongo = run.provider === 'holdfast' && run.type === 'mongodb';
+    const isDatabase = isMongo || metadata?.actions.some(({ name }) => name === 'promote');
+    return !isDatabase && metadata?.holdfast?.pidFile !== undefined;
   }
 
   #finish(entry: Entry, outcome: Outcome): void {
@@ -458,22 +430,6 @@ function spawnFailure({ file, env }: Invocation, report: SpawnReport): SpawnFail
         exitReason: `cannot execute ${file}: ${report.error}`,
       };
   }
-}
-
-/**
- * Returns true for a start or stop that the process kept for `probe-address` can serve, which is several times faster
- * than a new one. Only an address that may run twice qualifies, because an abandoned request can still take effect.
- */
-function isUrgentAddressChange(run: AgentRun): boolean {
-  const { operation, attributes } = run;
-  const isAvailable = attributes.CRM_meta_guarantee === 'availability' && attributes.trace_ra === undefined;
-  return isAvailable && isOwnAddressAgent(run) && (operation === 'start' || operation === 'stop');
-}
-
-/** Returns true if a monitor puts routes back, which an abandoned request could still do after the stop. */
-function addsExclusiveRoutes(run: AgentRun): boolean {
-  const { routes, rules, CRM_meta_guarantee: guarantee } = run.attributes;
-  return isOwnAddressAgent(run) && Boolean(routes || rules) && guarantee !== 'availability';
 }
 
 /** Longest `NAME=VALUE` that Linux accepts: MAX_ARG_STRLEN of execve(2) minus the terminating NUL. */

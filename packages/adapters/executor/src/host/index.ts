@@ -8,7 +8,6 @@ export {
   type FilterInstruction,
   interfaceIndex,
   limitSegments,
-  loadSocketCalls,
   RawSocket,
   SocketError,
 } from './raw-socket.ts';

@@ -1,7 +1,6 @@
-import { close } from 'node:fs';
 import { constants } from 'node:os';
 import { getSystemErrorMessage } from 'node:util';
-import { cFunction, declareStruct, errno } from '@holdfast/linux';
+import { type CFunction, cFunction, declareStruct, errno } from '@holdfast/linux';
 
 const DECLARATIONS = {
   socket: 'int socket(int, int, int)',
@@ -10,6 +9,7 @@ const DECLARATIONS = {
   attachFilter: 'int setsockopt(int, int, int, const sock_fprog *, int)',
   sendto: 'long sendto(int, const uint8_t *, size_t, int, const uint8_t *, int)',
   recv: 'long recv(int, _Out_ uint8_t *, size_t, int)',
+  close: 'int close(int)',
   interfaceIndex: 'int if_nametoindex(const char *)',
 } as const;
 const NONBLOCK_CLOEXEC = 0x800 | 0x80000;
@@ -26,13 +26,12 @@ export type FilterInstruction = readonly [code: number, ifTrue: number, ifFalse:
 
 type Name = keyof typeof DECLARATIONS;
 type Value = number | string | Buffer | { readonly length: number; readonly instructions: Buffer };
-type Call = (...values: readonly Value[]) => number;
-type Library = Record<Name, Call>;
+type Library = Record<Name, CFunction>;
 
 let library: Library | undefined;
 
 /** Loads the C library's socket calls, which takes some milliseconds the first time. Node has no raw sockets. */
-export function loadSocketCalls(): Library {
+function loadSocketCalls(): Library {
   if (library) return library;
   declareStruct('sock_fprog', { length: 'uint16_t', instructions: 'const uint8_t *' });
   const calls = Object.entries(DECLARATIONS).map(([name, declaration]) => [name, cFunction(declaration)]);
@@ -127,7 +126,7 @@ export class RawSocket {
 
   /** Closes in the background, because the kernel takes tens of milliseconds to close a packet socket. */
   close(): void {
-    close(this.descriptor, () => undefined);
+    loadSocketCalls().close.async(this.descriptor, () => undefined);
   }
 }
 

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, unlinkSync } from 'node:fs';
 import { tryOrWarn } from './log-warning.ts';
 import { listProcesses } from './marked-processes.ts';
-import { prestartMark } from './spawn-protocol.ts';
+import { residentMark } from './spawn-protocol.ts';
 
 /**
  * Records of in-flight operations: one file per operation mark, containing the pid. If a spawner is killed
@@ -50,23 +50,24 @@ export class OperationJournal {
   }
 
   /**
-   * Returns the marks of operations whose agent process is still running, and removes the other records: processes left
-   * by a finished operation are services. If no pid was recorded, any process with the mark counts as the operation.
+   * Returns the marks of the operations whose agent process is still running, with those of their processes. It removes
+   * the other records: processes left by a finished operation are services.
+   * If no pid was recorded, any process with the mark counts as the operation.
    */
   findOrphans(): string[] {
     const marks = tryOrWarn('cannot check for orphaned operations', () => readdirSync(this.#directory)) ?? [];
     const all = listProcesses();
     if (all === undefined) return marks;
     const processes = new Map(all.map((entry) => [entry.pid, entry]));
-    return marks.filter((mark) => {
+    return marks.flatMap((mark) => {
       const note = () => readFileSync(this.#pathOf(mark), 'utf8');
       const pid = tryOrWarn(`cannot read the record of operation ${mark}`, note) ?? '';
       const entry = pid === '' ? all.find((each) => each.mark === mark) : processes.get(Number(pid));
-      const runs =
-        entry !== undefined &&
-        (entry.mark === mark || entry.mark === prestartMark(mark) || entry.uninterruptible);
-      if (!runs) this.remove(mark);
-      return runs;
+      // A resident process has a mark of its own, which begins like those of its daemon's operations.
+      const isOwn = entry?.mark?.split('-')[0] === mark.split('-')[0];
+      if (isOwn || entry?.uninterruptible) return [...new Set([mark, entry?.mark ?? residentMark(mark)])];
+      this.remove(mark);
+      return [];
     });
   }
 }

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process';
 import { STARTUP_SIGNS } from '@holdfast/protocol';
 import { BoundedOutput } from './bounded-output.ts';
 import { type Child, posixSpawn } from './posix-spawn.ts';
-import { actionInput } from './prestarted-agents.ts';
 import type { OperationScope, ProcessControl } from './process-control.ts';
 import { OPERATION_MARK, type SpawnReport, type SpawnRequest } from './spawn-protocol.ts';
 import { StartupWatch } from './startup-watch.ts';
@@ -18,6 +17,9 @@ const DRAIN_LIMIT_MS = 200;
 const MAX_FINAL_POLLS = 8;
 /** Interval between checks for processes that survived a signal. */
 const SURVIVOR_POLL_MS = 50;
+
+/** An operation in flight. */
+export type RunningOperation = Pick<OperationProcess, 'cancel' | 'abandon'>;
 
 type Phase = 'running' | 'terminating' | 'killing' | 'done';
 
@@ -50,8 +52,8 @@ export class OperationProcess {
     request: SpawnRequest;
     baseEnvironment: Readonly<Record<string, string>>;
     control: ProcessControl;
-    /** A prestarted agent process that is waiting for its action. @default a new process */
-    prestarted?: Child | undefined;
+    /** The process that runs the request. @default a new process */
+    child?: Child | undefined;
     /** Called synchronously with the pid of the process. */
     onStarted?: (pid: number) => void;
     onDone: (report: SpawnReport) => void;
@@ -63,12 +65,11 @@ export class OperationProcess {
     this.#stdout = new BoundedOutput({ limitBytes, scanReasons: false });
     this.#stderr = new BoundedOutput({ limitBytes, scanReasons: true });
     const { input, mark } = options.request;
-    this.#child = options.prestarted ?? this.#spawn(options.baseEnvironment);
+    this.#child = options.child ?? this.#spawn(options.baseEnvironment);
     if (this.#child?.pid === undefined) return;
     this.#scope = { groupId: this.#child.pid, mark, known: new Map() };
-    // Record the pid before a prestarted process gets its action, since that process lacks the operation's mark.
     options.onStarted?.(this.#child.pid);
-    this.#supervise(this.#child, options.prestarted ? actionInput(options.request) : input);
+    this.#supervise(this.#child, input);
   }
 
   cancel(): void {

@@ -16,14 +16,8 @@ export interface SpawnRequest {
   /** Written to standard input, which is then closed. Absent: /dev/null. */
   readonly input?: string;
   readonly cwd?: string;
-  /** Whether a long-lived process of this agent may serve the request. */
-  readonly hosted?: boolean;
-  /** Whether that process pays off even for a single resource. */
-  readonly prefersHost?: boolean;
-  /** Whether that process is kept from now on, however rarely it is used. */
-  readonly keepsHost?: boolean;
-  /** How many processes of this agent to keep started, one of which may run the request. Absent or 0: none. */
-  readonly prestarted?: number;
+  /** Whether the resident process of this agent may run the request. */
+  readonly isResident?: boolean;
   /** Whether the program only observes, so that it may be run again if it could not fork. */
   readonly isRepeatable?: boolean;
   /** The resource whose state the program reports or changes, and whether it may make that resource active. */
@@ -35,16 +29,6 @@ export interface SpawnRequest {
   readonly killWaitMs: number;
   /** Maximum bytes kept of stdout and of stderr. */
   readonly maxOutputBytes: number;
-}
-
-/** A request to keep processes of an agent started, although no operation needs one yet. */
-export interface PrestartRequest {
-  readonly type: 'prestart';
-  readonly file: string;
-  /** The number of idle processes to keep. */
-  readonly count: number;
-  /** Any operation mark of this daemon. */
-  readonly mark: string;
 }
 
 /** What stands for a running resource: the process named in a pid file, or a virtual IP. */
@@ -61,9 +45,8 @@ export type ToSpawner =
       readonly journalDirectory?: string;
     }
   | SpawnRequest
-  | PrestartRequest
-  /** Starts the long-lived process of an agent and keeps it. `mark` is any operation mark of this daemon. */
-  | { readonly type: 'keepHost'; readonly file: string; readonly mark: string }
+  /** Starts the resident process of an agent before an operation needs it. `mark` is any operation mark of this daemon. */
+  | { readonly type: 'keepResident'; readonly file: string; readonly mark: string }
   | { readonly type: 'cancel'; readonly id: number }
   | { readonly type: 'reap'; readonly marks: readonly string[] }
   /** Requests a report when the process exits or an address becomes unusable. */
@@ -85,7 +68,7 @@ export interface SpawnReport {
   readonly killed?: boolean;
   /** Whether a process survived SIGKILL or the outcome is otherwise unknown. */
   readonly unknown?: boolean;
-  /** Whether the spawner died and its successor killed all of the run's processes, so a retry is safe. */
+  /** Whether the spawner or a resident process died, and all of the run's processes are gone, so a retry is safe. */
   readonly cutShort?: boolean;
   readonly execTimeMs: number;
   readonly stdout: string;
@@ -111,31 +94,17 @@ export interface ProcessExit {
 /** Environment variable that identifies the operation a process belongs to. Descendants inherit it. */
 export const OPERATION_MARK = 'HOLDFAST_OPERATION';
 
-/** Returns the mark for children of a hosted run. It differs from `mark` because a retry may run concurrently. */
-export function hostedMark(mark: string): string {
-  return `${mark}-hosted`;
-}
-
-/** A mark is an environment value that identifies an operation's processes. Returns that of long-lived agents. */
-export function hostMark(mark: string): string {
-  return mark.replace(/-\d+$/, '-host');
-}
-
 /**
- * Returns the mark of the prestarted processes, given any operation mark of the same daemon. /proc shows only the
- * initial environment, so a prestarted process keeps this mark, and only its children have the operation's mark.
+ * Returns the mark of the resident processes, given any operation mark of the same daemon. /proc shows only the initial
+ * environment, so a resident process keeps this mark, and only its children have the operation's mark.
  */
-export function prestartMark(mark: string): string {
-  return mark.replace(/-\d+$/, '-prestarted');
+export function residentMark(mark: string): string {
+  return mark.replace(/-\d+$/, '-resident');
 }
 
 /** Returns the marks of all processes that may still be running an operation after its spawner died. */
-export function marksOf({ mark, hosted, prestarted }: SpawnRequest): readonly string[] {
-  return [
-    mark,
-    ...(hosted ? [hostedMark(mark), hostMark(mark)] : []),
-    ...(prestarted ? [prestartMark(mark)] : []),
-  ];
+export function marksOf({ mark, isResident }: SpawnRequest): readonly string[] {
+  return isResident ? [mark, residentMark(mark)] : [mark];
 }
 
 /** A virtual IP, and its interface if that is configured. */

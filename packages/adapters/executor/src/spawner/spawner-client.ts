@@ -152,14 +152,9 @@ export class SpawnerClient {
     return id;
   }
 
-  /** Keeps processes of an agent started. A spawner that is restarted forgets this until the agent's next run. */
-  prestart(file: string, count: number): void {
-    if (this.#ready) this.#send({ type: 'prestart', file, count, mark: `${this.#markPrefix}-0` });
-  }
-
-  /** Keeps the long-lived process of an agent started. A spawner that is restarted forgets this too. */
-  keepHost(file: string): void {
-    if (this.#ready) this.#send({ type: 'keepHost', file, mark: `${this.#markPrefix}-0` });
+  /** Starts the resident process of an agent. A spawner that is restarted forgets this until the agent's next run. */
+  keepResident(file: string): void {
+    if (this.#ready) this.#send({ type: 'keepResident', file, mark: `${this.#markPrefix}-0` });
   }
 
   /** Cancels a run, which still gets its report. Unknown ids are ignored. */

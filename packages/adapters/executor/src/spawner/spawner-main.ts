@@ -7,22 +7,23 @@ import { dirname } from 'node:path';
 import { BACKGROUND_EXIT } from '@holdfast/protocol';
 import { AddressWatcher } from './address-watcher.ts';
 import { restorePriority } from './cpu-priority.ts';
-import { HostedAgents, type RunningOperation } from './hosted-agents.ts';
 import { closeInheritedDescriptors } from './inherited-descriptors.ts';
 import { LineSplitter } from './line-splitter.ts';
 import { limitLogs } from './log-limit.ts';
 import { logWarning } from './log-warning.ts';
 import { dropOomProtection } from './oom-protection.ts';
 import { OperationJournal } from './operation-journal.ts';
-import { OperationProcess } from './operation-process.ts';
+import { OperationProcess, type RunningOperation } from './operation-process.ts';
 import { type ExitWatcher, PidFileWatcher } from './pid-file-watcher.ts';
 import { createPidfdExitWatcher } from './pidfd-exit-watcher.ts';
 import { PollingExitWatcher } from './polling-exit-watcher.ts';
-import { PrestartedAgents } from './prestarted-agents.ts';
+import type { Child } from './posix-spawn.ts';
 import { hostProcesses, killMarked } from './process-control.ts';
+import { ResidentAgent } from './resident-agent.ts';
 import {
   type FromSpawner,
-  prestartMark,
+  OPERATION_MARK,
+  residentMark,
   type SpawnReport,
   type SpawnRequest,
   type ToSpawner,
@@ -43,6 +44,8 @@ const STUCK_START = {
   stderr: '',
 };
 
+type OnDone = (report: SpawnReport) => void;
+
 const running = new Map<number, RunningOperation>();
 let exits: ExitWatcher | undefined;
 let baseEnvironment: Readonly<Record<string, string>> = {};
@@ -56,8 +59,7 @@ const watcher = new PidFileWatcher({
   onExited: send,
   isLocalFile: (pidFile) => dirname(pidFile) === baseEnvironment.HA_RSCTMP,
 });
-let hosted: HostedAgents | undefined;
-let prestarted: PrestartedAgents | undefined;
+const residents = new Map<string, ResidentAgent>();
 let journal: OperationJournal | undefined;
 let starts: UnfinishedStarts | undefined;
 let isAbandoning = false;
@@ -78,8 +80,6 @@ function handle(frame: ToSpawner): void {
   switch (frame.type) {
     case 'base':
       baseEnvironment = frame.env;
-      hosted = new HostedAgents({ baseEnvironment, fork });
-      prestarted = new PrestartedAgents(baseEnvironment);
       if (frame.journalDirectory !== undefined) {
         journal = new OperationJournal(frame.journalDirectory);
         starts = new UnfinishedStarts(`${frame.journalDirectory}.starts`);
@@ -87,17 +87,14 @@ function handle(frame: ToSpawner): void {
       if (baseEnvironment.HA_RSCTMP !== undefined) void limitLogs(baseEnvironment.HA_RSCTMP);
       killOrphans(performance.now() + ORPHAN_WAIT_MS);
       return;
-    case 'prestart':
-      prestarted?.keep(frame);
-      return;
-    case 'keepHost':
-      hosted?.keep(frame);
+    case 'keepResident':
+      residentOf(frame);
       return;
     case 'cancel':
       running.get(frame.id)?.cancel();
       return;
     case 'reap':
-      reap(frame.marks, REAP_ROUNDS);
+      reap(frame.marks, (survivors) => send({ type: 'reaped', survivors }));
       return;
     case 'watch':
       if ('addresses' in frame) addresses.watch(frame.resource, frame.addresses);
@@ -113,11 +110,8 @@ function handle(frame: ToSpawner): void {
         send({ type: 'done', id: frame.id, ...STUCK_START });
         return;
       }
-      // A hosted monitor takes no prestarted process, but the failover that it may cause needs them.
-      if (frame.hosted && frame.prefersHost && frame.prestarted)
-        prestarted?.keep({ file: frame.file, count: frame.prestarted, mark: frame.mark });
-      const own = frame.prestarted && frame.args[0] === 'notify' ? notify : fork;
-      const run = frame.hosted && hosted ? hosted.run.bind(hosted) : own;
+      const resident = frame.args[0] === 'notify' ? notify : runResident;
+      const run = frame.isResident ? resident : supervise;
       running.set(
         frame.id,
         run(frame, (report) => {
@@ -129,14 +123,14 @@ function handle(frame: ToSpawner): void {
   }
 }
 
-function fork(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
+function supervise(request: SpawnRequest, onDone: OnDone, child?: Child): RunningOperation {
   const { mark, subject } = request;
   journal?.recordPending(mark);
   return new OperationProcess({
     request,
     baseEnvironment,
     control: hostProcesses,
-    prestarted: request.prestarted ? prestarted?.take(request) : undefined,
+    child,
     onStarted: (pid) => {
       journal?.recordStarted(mark, pid);
       if (subject?.isStart) starts?.record(mark, subject.resource, pid);
@@ -150,12 +144,28 @@ function fork(request: SpawnRequest, onDone: (report: SpawnReport) => void): Run
   });
 }
 
+function residentOf({ file, mark }: Pick<SpawnRequest, 'file' | 'mark'>): ResidentAgent {
+  const environment = { ...baseEnvironment, [OPERATION_MARK]: residentMark(mark) };
+  return residents.getOrInsertComputed(file, () => new ResidentAgent({ file, environment, supervise }));
+}
+
+/** A resident process that is killed, as for its memory, is no evidence against the service. */
+function runResident(request: SpawnRequest, onDone: OnDone): RunningOperation {
+  return residentOf(request).run(request, (report) => {
+    if (report.signal === undefined || report.timedOut || report.cancelled || isAbandoning) onDone(report);
+    else
+      reap([request.mark], (survivors) =>
+        onDone({ ...report, [survivors > 0 ? 'unknown' : 'cutShort']: true }),
+      );
+  });
+}
+
 /** Runs a notify. The agent's launcher discards most notifications and defers the others to the background. */
-function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
+function notify(request: SpawnRequest, onDone: OnDone): RunningOperation {
   const env = { ...request.env, [BACKGROUND_EXIT.variable]: String(BACKGROUND_EXIT.code) };
-  return fork({ ...request, env, prestarted: 0 }, (report) => {
+  return supervise({ ...request, env }, (report) => {
     const isDeferred = report.code === BACKGROUND_EXIT.code;
-    if (isDeferred) prestarted?.runInBackground(request);
+    if (isDeferred) runResident(request, () => undefined);
     onDone(isDeferred ? { ...report, code: 0 } : report);
   });
 }
@@ -163,7 +173,7 @@ function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): R
 /** Kills the orphans of an earlier spawner, and reports ready once they are gone or prove unkillable. */
 function killOrphans(deadlineMs: number): void {
   const marks = journal?.findOrphans() ?? [];
-  if (marks.length > 0) killMarked([...marks, ...marks.map(prestartMark)]);
+  if (marks.length > 0) killMarked(marks);
   const stuck = starts?.stuck() ?? [];
   if (marks.length + stuck.length === 0 || performance.now() >= deadlineMs) {
     if (marks.length > 0) logWarning(`cannot kill orphaned operations: ${marks.join(', ')}`);
@@ -173,10 +183,10 @@ function killOrphans(deadlineMs: number): void {
   setTimeout(() => killOrphans(deadlineMs), REAP_POLL_MS);
 }
 
-function reap(marks: readonly string[], rounds: number): void {
+function reap(marks: readonly string[], onDone: (survivors: number) => void, rounds = REAP_ROUNDS): void {
   const survivors = killMarked(marks);
-  if (survivors === 0 || rounds === 0) send({ type: 'reaped', survivors });
-  else setTimeout(() => reap(marks, rounds - 1), REAP_POLL_MS);
+  if (survivors === 0 || rounds === 0) onDone(survivors);
+  else setTimeout(() => reap(marks, onDone, rounds - 1), REAP_POLL_MS);
 }
 
 function abandonAll(): void {

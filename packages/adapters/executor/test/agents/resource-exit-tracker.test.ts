@@ -58,7 +58,7 @@ afterEach(async () => {
 });
 
 const NOTE = '<?holdfast pid-file="${HA_RSCTMP}/sleeper-${OCF_RESOURCE_INSTANCE}.pid"?>';
-const HOSTED_NOTE = NOTE.replace('?>', ' hosted="1"?>');
+const RESIDENT_NOTE = NOTE.replace('?>', ' resident="1"?>');
 const web = { resource: 'web' };
 
 describe('the process of a service', () => {
@@ -166,8 +166,8 @@ describe('the monitor that follows a process exit', () => {
     await expect.poll(() => host.exitedProcesses, { interval: 5 }).toHaveLength(1);
   }
 
-  test('does not run a hosted agent, whose monitors are read-only and whose process is the service', async () => {
-    await startAndKill(HOSTED_NOTE);
+  test('does not run a resident agent, whose monitors are read-only and whose process is the service', async () => {
+    await startAndKill(RESIDENT_NOTE);
     const { rcCode, exitReason } = await host.run('ocf:test:noted', 'monitor', monitor);
     expect({ rcCode, exitReason }).toEqual({
       rcCode: 7,
@@ -179,7 +179,7 @@ describe('the monitor that follows a process exit', () => {
     expect(monitors()).toBe(2);
   });
 
-  test('runs the agent if that does not declare hosting', async () => {
+  test('runs the agent if that is not resident', async () => {
     await startAndKill(NOTE);
     const { exitReason } = await host.run('ocf:test:noted', 'monitor', monitor);
     expect(exitReason).toBeUndefined();

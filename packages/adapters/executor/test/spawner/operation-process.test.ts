@@ -12,7 +12,7 @@ function run(
   script: string,
   control: ProcessControl,
   timeoutMs = 100,
-  prestarted?: ChildProcess,
+  child?: ChildProcess,
 ): Promise<SpawnReport> {
   return new Promise((resolve) => {
     new OperationProcess({
@@ -30,7 +30,7 @@ function run(
       },
       baseEnvironment: { PATH: '/bin:/usr/bin' },
       control,
-      prestarted,
+      child,
       onDone: resolve,
     });
   });

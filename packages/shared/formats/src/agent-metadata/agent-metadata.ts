@@ -52,15 +52,13 @@ export interface AgentMetadata {
 
 /**
  * Holdfast's extensions to OCF metadata, declared in an XML processing instruction that other tools ignore: `<?holdfast
- * pid-file="${HA_RSCTMP}/web-${OCF_RESOURCE_INSTANCE}.pid" hosted="1"?>`.
+ * pid-file="${HA_RSCTMP}/web-${OCF_RESOURCE_INSTANCE}.pid" resident="1"?>`.
  */
 export interface HoldfastExtensions {
   /** File that starts with the PID of the main process while the resource runs. Shell variables are expanded. */
   readonly pidFile?: string;
-  /** Whether monitors may be served by a long-lived agent process. */
-  readonly hosted: boolean;
-  /** Whether actions may run in processes that were started in advance. */
-  readonly prestarted?: true;
+  /** Whether one process may run one action after another. */
+  readonly resident: boolean;
 }
 
 /** Returns whether this fence agent must unfence a node before the node may run resources. */

@@ -48,8 +48,7 @@ function readHoldfastExtensions(xml: string): HoldfastExtensions | undefined {
   if (instruction === undefined) return undefined;
   const { attributes } = readXml(`<holdfast ${instruction}/>`, LIMITS);
   const pidFile = attributes['pid-file'];
-  const prestarted = flag(attributes.prestarted) ? ({ prestarted: true } as const) : {};
-  return { ...(pidFile ? { pidFile } : {}), hosted: flag(attributes.hosted), ...prestarted };
+  return { ...(pidFile ? { pidFile } : {}), resident: flag(attributes.resident) };
 }
 
 function readAgent(root: XmlElement, name: string): AgentMetadata {

@@ -18,7 +18,7 @@ const parameter = (name: string, initial = '') =>
   `<parameter name="${name}"><content type="string" default="${initial}"/></parameter>`;
 
 test('expands shell variables in the pid file path that an agent declares', () => {
-  const note = (path: string) => pidFile('', `<?holdfast pid-file="${path}" hosted="1"?>`);
+  const note = (path: string) => pidFile('', `<?holdfast pid-file="${path}" resident="1"?>`);
   expect(note('${HA_RSCTMP}/a-${OCF_RESOURCE_INSTANCE}.pid')).toBe('/run/agents/a-web:1.pid');
   expect(note('${OCF_RESKEY_pid:-${HA_RSCTMP}/a.pid}')).toBe('/srv/own.pid');
   expect(note('${OCF_RESKEY_other:-${HA_RSCTMP}/a.pid}')).toBe('/run/agents/a.pid');

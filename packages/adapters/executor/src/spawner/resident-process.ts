@@ -1,0 +1,159 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import { statSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
+import {
+  CONCURRENT_ACTIONS,
+  RESIDENT_ACTION,
+  type ResidentMessage,
+  type ResidentRequest,
+} from '@holdfast/protocol';
+import type { Child } from './posix-spawn.ts';
+
+/** Node.js can hang at startup if it gets only some of its threads. */
+const STARTUP_LIMIT_MS = 20_000;
+/** The age at which a process is replaced, to bound memory leaks in the agent. */
+const MAX_AGE_MS = 60 * 60_000;
+const OUTPUTS = ['stdout', 'stderr'] as const;
+
+/** One action in a resident process. To its supervision it looks like a process that runs only this action. */
+class ResidentAction extends EventEmitter implements Child {
+  readonly stdin = null;
+  readonly stdout = new PassThrough();
+  readonly stderr = new PassThrough();
+  readonly request: ResidentRequest;
+  readonly pid: number | undefined;
+  readonly kill: Child['kill'];
+  hasBegun = false;
+
+  constructor(child: ChildProcess, request: ResidentRequest) {
+    super();
+    this.request = request;
+    this.pid = child.pid;
+    this.kill = (signal) => child.kill(signal);
+  }
+}
+
+/** The resident process of an agent. */
+export class ResidentProcess {
+  readonly #file: string;
+  readonly #child: ChildProcess;
+  readonly #onChange: () => void;
+  readonly #actions = new Map<number, ResidentAction>();
+  readonly #startedAtMs = performance.now();
+  readonly #startup = setTimeout(() => this.end(), STARTUP_LIMIT_MS);
+  /** The versions of the launcher and of the program, by their paths. */
+  readonly #versions = new Map<string, string>();
+  #isRetired = false;
+  hasBeenReady = false;
+  idleSinceMs = this.#startedAtMs;
+
+  /**
+   * @param onChange is called when the process has become ready, has become idle, or has ended
+   * @throws Error if the host is out of memory
+   */
+  constructor(file: string, env: Readonly<Record<string, string>>, onChange: () => void) {
+    this.#file = file;
+    this.#onChange = onChange;
+    this.#versions.set(file, versionOf(file));
+    const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const;
+    this.#child = spawn(file, [RESIDENT_ACTION], { detached: true, stdio: [...stdio], env, cwd: '/' });
+    for (const name of OUTPUTS) {
+      const each = (use: (output: PassThrough) => void) =>
+        this.#actions.forEach(({ [name]: output }) => void (output.writable && use(output)));
+      // The streams are missing if there were no descriptors for them.
+      this.#child[name]?.on('data', (chunk: Buffer) => each((output) => output.write(chunk)));
+      this.#child[name]?.on('close', () => each((output) => output.end()));
+    }
+    this.#child.on('message', (message: ResidentMessage) => this.#receive(message));
+    this.#child.on('error', () => this.end());
+    this.#child.on('exit', (code, signal) => {
+      for (const action of this.#actions.values()) action.emit('exit', code, signal);
+      this.end();
+    });
+  }
+
+  /** Whether the process has ended, or only completes its present actions. */
+  get isRetired(): boolean {
+    return this.#isRetired;
+  }
+
+  get isIdle(): boolean {
+    return this.hasBeenReady && !this.#isRetired && this.#actions.size === 0;
+  }
+
+  get isAged(): boolean {
+    return performance.now() - this.#startedAtMs > MAX_AGE_MS;
+  }
+
+  /** Whether the agent has been updated since the process loaded it. */
+  get isOutdated(): boolean {
+    return [...this.#versions].some(([path, version]) => versionOf(path) !== version);
+  }
+
+  accepts(action: string): boolean {
+    if (this.isIdle) return true;
+    const all = [action, ...this.#actions.values().map(({ request }) => request.action)];
+    return this.hasBeenReady && !this.#isRetired && all.every((each) => CONCURRENT_ACTIONS.has(each));
+  }
+
+  /** Sends an action. The caller must `release` it. */
+  begin(request: ResidentRequest): ResidentAction {
+    const action = new ResidentAction(this.#child, request);
+    this.#actions.set(request.id, action);
+    // If the process has died, the action learns of its exit.
+    this.#child.send(request, () => undefined);
+    return action;
+  }
+
+  release(action: ResidentAction): void {
+    this.#actions.delete(action.request.id);
+    this.idleSinceMs = performance.now();
+    if (this.#isRetired) this.end();
+    else this.#onChange();
+  }
+
+  /** Takes no further action, and kills the process once it has none. Whatever its actions have started stays. */
+  end(): void {
+    clearTimeout(this.#startup);
+    this.#isRetired = true;
+    if (this.#actions.size === 0) {
+      this.#child.kill('SIGKILL');
+      // A service may have inherited the pipes.
+      for (const name of OUTPUTS) this.#child[name]?.destroy();
+    }
+    this.#onChange();
+  }
+
+  #receive(message: ResidentMessage): void {
+    if (message.type === 'ready') {
+      clearTimeout(this.#startup);
+      if (message.program !== this.#file) this.#versions.set(message.program, versionOf(message.program));
+      this.hasBeenReady = true;
+      this.#onChange();
+      return;
+    }
+    const action = this.#actions.get(message.id);
+    if (action === undefined) return;
+    action.hasBegun = true;
+    // The output was written before this message, so the same poll of the event loop reads it.
+    if (message.type === 'done') setImmediate(() => complete(action, message));
+  }
+}
+
+function complete(action: ResidentAction, { code, reasonLine }: { code: number; reasonLine: string }): void {
+  if (!action.stderr.writable) return;
+  action.stdout.end();
+  action.stderr.end(reasonLine);
+  action.emit('exit', code, null);
+}
+
+/** Returns a string that changes when the file is replaced, is rewritten or loses a permission. */
+function versionOf(file: string): string {
+  try {
+    const { ino, ctimeMs, size } = statSync(file);
+    return `${ino} ${ctimeMs} ${size}`;
+  } catch {
+    return '';
+  }
+}
