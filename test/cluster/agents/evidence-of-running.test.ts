@@ -1,8 +1,11 @@
 // @module-tag system
 
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { once } from 'node:events';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type { Machine } from '../../harness/namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
 import { namespacesSkipReason } from '../../harness/namespaces/skip-reason.ts';
+import { addressOf } from '../../harness/rack/switch.ts';
 import { until } from '../../harness/timing.ts';
 
 const reason = namespacesSkipReason();
@@ -72,5 +75,32 @@ describe.skipIf(reason)("Debian's agents at their defaults", () => {
     });
     await setLinks('up');
     await until('the return of the address', 20_000, () => cluster.holderOf('vip'));
+  });
+
+  test.each([
+    ['heartbeat:IPaddr2', 71],
+    ['holdfast:vip', 72],
+  ])('a server does not wait for a client that the dead link of %s has cut off', async (agent, number) => {
+    const [id, address, port] = [`ip${number}`, addressOf('public', number), 7000 + number];
+    const program = `const server = require('net').createServer((client) => client.on('error', () => {}).write('hello'));
+process.on('SIGTERM', () => server.close());
+server.listen(${port});`;
+    for (const machine of cluster.machines) await machine.script('printf %s "$0" > /run/server.cjs', program);
+    await cluster.configure(`primitive ${id} ocf:${agent} params ip=${address} cidr_netmask=24 nic=eth2
+primitive ${id}-server ocf:holdfast:service params command="exec ${process.execPath} /run/server.cjs" \\
+  ready_tcp=127.0.0.1:${port} op stop timeout=120s
+group with-${id} ${id} ${id}-server`);
+    await cluster.settled();
+    const first = await machineOf(id);
+    const other = cluster.machines.find((each) => each !== first) as Machine;
+    const client = other.spawnInteractive('bash', '-c', `cat < /dev/tcp/${address}/${port}`);
+    onTestFinished(() => void client.kill());
+    await once(client.stdout!, 'data');
+    await cluster.network.run('ip', 'link', 'set', `${first.name}-public`, 'down');
+    await until('the move', 20_000, async () => (await cluster.holderOf(`${id}-server`)) === other.name);
+    await cluster.network.run('ip', 'link', 'set', `${first.name}-public`, 'up');
+    await until('the end of the bans', 20_000, async () =>
+      (await failed()).every((each) => each === 'plain'),
+    );
   });
 });

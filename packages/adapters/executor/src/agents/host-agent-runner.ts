@@ -15,6 +15,7 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { type AgentFile, BrokenAgents } from './broken-agents.ts';
 import { invocationFor } from './build-invocation.ts';
+import { CutOffClients } from './cut-off-clients.ts';
 import type { Invocation, InvocationHost } from './invocation.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 import { ResourceExitTracker } from './resource-exit-tracker.ts';
@@ -75,6 +76,7 @@ export class HostAgentRunner implements AgentRunner {
   readonly #running = new Map<number, Entry>();
   readonly #secrets: ResourceSecrets;
   readonly #broken: BrokenAgents;
+  readonly #cutOff: CutOffClients;
   /** The files of the agents that have found a resource stopped on this node. */
   readonly #probed = new Set<string>();
   #onResult: ((result: AgentResult) => void) | undefined;
@@ -86,6 +88,7 @@ export class HostAgentRunner implements AgentRunner {
     this.#queue = new RunQueue({ maxParallel: options.maxParallel ?? 32 });
     this.#secrets = new ResourceSecrets(options.secretHost, options.logger);
     this.#broken = new BrokenAgents(options);
+    this.#cutOff = new CutOffClients(options.spawner);
   }
 
   async start(
@@ -155,6 +158,7 @@ export class HostAgentRunner implements AgentRunner {
     const { run } = entry;
     entry.startedAtMs = performance.now();
     this.#running.set(run.runId, entry);
+    if (run.operation === 'stop') void this.#cutOff.stopBegins(run);
     const exitedPid = entry.key === undefined ? undefined : this.#watch?.operationStarted(run);
     if (exitedPid !== undefined && this.#exitMeansStopped(run)) {
       const outcome = { rcCode: OCF.notRunning, opStatus: OP_STATUS.done, execTimeMs: 0 };
@@ -319,6 +323,7 @@ export class HostAgentRunner implements AgentRunner {
     this.#running.delete(entry.run.runId);
     this.#queue.release(entry);
     this.#secrets.finished(entry.run, outcome);
+    if (entry.key !== undefined) this.#cutOff.operationFinished(entry.run, outcome.rcCode);
     if (entry.key !== undefined) this.#watch?.operationFinished(withSecrets(entry), outcome, entry.mainPid);
     this.#reportResult(entry, outcome);
     this.#pump();
