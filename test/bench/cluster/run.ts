@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { enterPrivateNetwork } from '../../harness/private-network.ts';
 import { type Product, productSkipReason } from '../../harness/products/products.ts';
+import { manyAddresses, ownAgents } from './agents.ts';
 import { batch, cold, idle, monitors, status, writes } from './cost.ts';
 import { crashes, move, subsecond } from './failover.ts';
 import { ipmi } from './ipmi.ts';
@@ -30,6 +31,8 @@ const DEFAULT_SCENARIOS: Readonly<Record<string, Scenario>> = {
   idle: { peer: 'pacemaker', measure: idle },
   monitors: { peer: 'pacemaker', together: monitors },
   status: { peer: 'pacemaker', measure: status },
+  addresses: { peer: 'pacemaker', measure: manyAddresses },
+  agents: { measure: ownAgents },
   'large-change': { measure: largeChange },
   'busy-host': { measure: busyHost },
 };

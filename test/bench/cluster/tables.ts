@@ -30,6 +30,13 @@ const ROWS: Readonly<Record<string, readonly [label: string, unit: string]>> = {
   'idle.0.cpu': ['CPU time per minute, no resources', 'ms'],
   'idle.100.cpu': ['CPU time per minute, 100 resources', 'ms'],
   'monitors.500.cpu': ['CPU time per minute, 500 resources', 'ms'],
+  'addresses.spread': ['Failover of 50 addresses, from the first to the last', 'ms'],
+  'addresses.cpu': ['CPU time of that failover', 'ms'],
+  'addresses.memory': ['Memory that it takes', 'MiB'],
+  'agents.start.holdfast:vip': ['CPU time of a new address with `vip`', 'ms'],
+  'agents.start.heartbeat:IPaddr2': ['The same with `IPaddr2`', 'ms'],
+  'agents.monitors.service': ['CPU time per minute of 8 monitors of `service`', 'ms'],
+  'agents.monitors.Dummy': ['The same of `Dummy`', 'ms'],
   'status.cpu': ['CPU time of `holdfast status` and `crm_mon -1`', 'ms'],
 };
 const FAILOVERS = {

@@ -1,5 +1,5 @@
 // Accounts for the CPU time and memory of each node's processes in a control group.
-import { existsSync, mkdirSync, readFileSync, rmdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { until } from '../../harness/timing.ts';
@@ -32,9 +32,29 @@ export function cpuMs(node: Machine): number {
     : Number(/usage_usec (\d+)/.exec(read('cpu.stat'))?.[1]) / 1e3;
 }
 
-function mappingsOf(pid: string): string {
+/** Leaves out the daemon's own CPU time, which does not depend on the agent. */
+export function agentsCpuMs(node: Machine): number {
+  const daemons = pidsOf(node).filter((pid) => fileOf(pid, 'cmdline').includes('holdfastd'));
+  const threads = daemons.flatMap((pid) => readdirSync(`/proc/${pid}/task`).map((id) => `${pid}/task/${id}`));
+  return threads.reduce(
+    (rest, thread) => rest - Number.parseInt(fileOf(thread, 'schedstat'), 10) / 1e6,
+    cpuMs(node),
+  );
+}
+
+/** Returns the memory of a node's processes that is not from files. It is much quicker to read than `memoryMib`. */
+export function privateMib(node: Machine): number {
+  const kib = pidsOf(node).map((pid) => Number(/^RssAnon:\s+(\d+)/m.exec(fileOf(pid, 'status'))?.[1] ?? 0));
+  return kib.reduce((sum, each) => sum + each, 0) / 1024;
+}
+
+function pidsOf(node: Machine): string[] {
+  return readFileSync(join(groupOf(node), 'cgroup.procs'), 'utf8').match(/\d+/g) ?? [];
+}
+
+function fileOf(pid: string, name: string): string {
   try {
-    return readFileSync(`/proc/${pid}/smaps`, 'utf8');
+    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
   } catch {
     // The process has exited.
     return '';
@@ -46,11 +66,12 @@ function mappingsOf(pid: string): string {
  * those pages among the nodes.
  */
 export function memoryMib(node: Machine): number {
-  const pids = readFileSync(join(groupOf(node), 'cgroup.procs'), 'utf8').match(/\d+/g) ?? [];
   const mapping = /^[0-9a-f]+-[0-9a-f]+ \S+ (\S+) \S+ (\d+).*?^Rss: +(\d+)/gms;
   const filesKib = new Map<string, number>();
   let anonymousKib = 0;
-  for (const [, offset, inode, kib] of pids.flatMap((pid) => [...mappingsOf(pid).matchAll(mapping)])) {
+  for (const [, offset, inode, kib] of pidsOf(node).flatMap((pid) => [
+    ...fileOf(pid, 'smaps').matchAll(mapping),
+  ])) {
     const key = `${inode} ${offset}`;
     if (inode === '0') anonymousKib += Number(kib);
     else filesKib.set(key, Math.max(filesKib.get(key) ?? 0, Number(kib)));

@@ -156,20 +156,23 @@ export class HoldfastCluster extends ResourceCluster {
 
   protected override async prefer(node: Machine): Promise<void> {
     // The command would simulate the change, and take CPU time from other clusters.
-    const location = `location prefer-vip vip 100: ${node.name}`;
+    const location = `location prefer-vip /^vip/ 100: ${node.name}`;
     if (this.#preferred !== node) await loadConfiguration(this.firstRunning.client, location, 'prefer');
     this.#preferred = node;
   }
 
   #configuration(): string[] {
-    const { fencing, unthrottled, vip, holdfast } = this.setup;
+    const { fencing, unthrottled, vip, moreAddresses = [], holdfast } = this.setup;
     const properties = {
       'fencing-enabled': Boolean(fencing || holdfast?.watchdogs),
       ...(holdfast?.watchdogs && { 'fencing-watchdog-timeout': `${WatchdogDevice.timeoutMs / 1000}s` }),
       ...(unthrottled && { 'node-action-limit': 100 }),
       ...holdfast?.properties,
     };
-    const resources = [VIRTUAL_IPS[vip], ...dummies(dummyIds(this.setup.dummies))];
+    const more = moreAddresses.map((ip, at) =>
+      VIRTUAL_IPS[vip].replace(' vip ', ` vip${at + 1} `).replace(VIRTUAL_IP, ip),
+    );
+    const resources = [VIRTUAL_IPS[vip], ...more, ...dummies(dummyIds(this.setup.dummies))];
     return [`property ${assignments(properties)}`, ...resources, ...(fencing ? this.#fenceDevices() : [])];
   }
 

@@ -122,17 +122,19 @@ export class PacemakerCluster extends ResourceCluster {
   }
 
   protected override async prefer(node: Machine): Promise<void> {
-    const location = `<rsc_location id="prefer-${node.name}" rsc="vip" node="${node.name}" score="100"/>`;
+    const location = `<rsc_location id="prefer-${node.name}" rsc-pattern="^vip" node="${node.name}" score="100"/>`;
     if (this.#preferred !== node) await this.#replace('constraints', location);
     this.#preferred = node;
   }
 
   #resources(): string {
-    const { vip, fencing } = this.setup;
+    const { vip, fencing, moreAddresses = [] } = this.setup;
     const agent = 'class="ocf" provider="heartbeat" type="IPaddr2"';
-    const address = primitive('vip', agent, '10s', { ip: VIRTUAL_IP, cidr_netmask: '24' });
+    const addresses = [VIRTUAL_IP, ...moreAddresses].map((ip, at) =>
+      primitive(`vip${at || ''}`, agent, '10s', { ip, cidr_netmask: '24' }),
+    );
     const others = dummies(dummyIds(this.setup.dummies)) + (fencing ? this.#fenceDevices() : '');
-    return (vip === 'none' ? '' : address) + others;
+    return (vip === 'none' ? '' : addresses.join('')) + others;
   }
 
   /** Two nodes have a device each, one with a delay, so that they do not fence each other at the same time. */

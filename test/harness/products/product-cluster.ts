@@ -16,6 +16,8 @@ export interface Setup {
   readonly links?: readonly Network[];
   /** Holdfast's agent for the virtual IP. Pacemaker always uses `IPaddr2`. */
   readonly vip: 'IPaddr2' | 'vip' | 'none';
+  /** Further addresses with the same agent, each a resource of its own. They prefer the same node. */
+  readonly moreAddresses?: readonly string[];
   /** The number of `ocf:pacemaker:Dummy` resources. */
   readonly dummies: number;
   /** `true` is `fence_rack`. `ipmi` gives each node a BMC, and a device with Debian's `fence_ipmilan`. */
