@@ -85,9 +85,9 @@ describe.skipIf(reason)("Debian's agents at their defaults", () => {
     const program = `const server = require('net').createServer((client) => client.on('error', () => {}).write('hello'));
 process.on('SIGTERM', () => server.close());
 server.listen(${port});`;
-    for (const machine of cluster.machines) await machine.script('printf %s "$0" > /run/server.cjs', program);
+    for (const machine of cluster.machines) await machine.script(`printf %s "$0" > /run/${id}.cjs`, program);
     await cluster.configure(`primitive ${id} ocf:${agent} params ip=${address} cidr_netmask=24 nic=eth2
-primitive ${id}-server ocf:holdfast:service params command="exec ${process.execPath} /run/server.cjs" \\
+primitive ${id}-server ocf:holdfast:service params command="exec ${process.execPath} /run/${id}.cjs" \\
   ready_tcp=127.0.0.1:${port} op stop timeout=120s
 group with-${id} ${id} ${id}-server`);
     await cluster.settled();
