@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { listPids, readProcessStat } from '@holdfast/linux';
 import { CONCURRENT_ACTIONS, type ResidentMessage, type ResidentRequest } from '@holdfast/protocol';
@@ -15,6 +16,8 @@ import type { Parameters } from './parameter.ts';
 
 /** Turns of the event loop in which the handles of finished programs and connections close. */
 const CLOSING_TURNS = 3;
+/** No host uses all its pids within this time. */
+const PID_CYCLE_MS = 1000;
 
 /** Runs the actions that the daemon sends, until it closes the channel. */
 export function serveActions<P extends Parameters>(agent: Agent<P>): Promise<never> {
@@ -70,7 +73,7 @@ function replaceEnvironment(environment: NodeJS.ProcessEnv): void {
 function watchLeftovers(mayKeepClients: boolean): () => Promise<boolean> {
   const handles = () => process.getActiveResourcesInfo();
   const before = handles().length;
-  const known = new Set([process.pid, ...(attempt(listPids) ?? [])]);
+  const newPids = watchPids();
   const isOwn = (pid: number) => {
     const stat = unlessAbsent(() => readProcessStat(pid), ['EACCES', 'EPERM']);
     const [isChild, isInSession] = [stat?.parentPid === process.pid, stat?.sessionId === process.pid];
@@ -82,7 +85,19 @@ function watchLeftovers(mayKeepClients: boolean): () => Promise<boolean> {
       if (turn === CLOSING_TURNS) return true;
       await nextTurn();
     }
-    return attempt(() => listPids().some((pid) => !known.has(pid) && isOwn(pid))) ?? true;
+    return attempt(() => newPids().some((pid) => pid !== process.pid && isOwn(pid))) ?? true;
+  };
+}
+
+/** Returns a function that lists at least the processes started since this call. Listing all is the cost of a monitor. */
+function watchPids(): () => number[] {
+  const lastPid = () => Number(attempt(() => readFileSync('/proc/sys/kernel/ns_last_pid', 'utf8')));
+  const [before, beganMs] = [lastPid(), performance.now()];
+  return () => {
+    const after = lastPid();
+    const isInOrder = after >= before && performance.now() - beganMs < PID_CYCLE_MS;
+    if (!isInOrder) return listPids();
+    return after === before ? [] : listPids().filter((pid) => pid > before);
   };
 }
 

@@ -8,12 +8,15 @@ import { constants } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
 import { cFunction } from '@holdfast/linux';
 
+/** Emits `data` with each chunk, and then `close`. */
+type Output = Pick<EventEmitter, 'on'> & { destroy(): void };
+
 /** The part of `ChildProcess` that the supervision of an operation needs. */
-export interface Child {
+export interface Child<Stream extends Output = Output> {
   readonly pid?: number | undefined;
   readonly stdin: Writable | null;
-  readonly stdout: Readable | null;
-  readonly stderr: Readable | null;
+  readonly stdout: Stream | null;
+  readonly stderr: Stream | null;
   kill(signal: NodeJS.Signals): void;
   on(event: 'exit', listener: (code: number | null, signal: string | null) => void): void;
 }
@@ -37,7 +40,7 @@ export function posixSpawn(
   file: string,
   args: readonly string[],
   { env, cwd }: { readonly env: Readonly<Record<string, string>>; readonly cwd: string },
-): Child | undefined {
+): Child<Readable> | undefined {
   const libc = libraryOnce();
   const variables = Object.keys(env).map((name) => `${name}=${env[name]}`);
   if (!libc || !file.startsWith('/') || `${file}${cwd}${args}${variables}`.includes('\0')) return undefined;

@@ -98,7 +98,7 @@ export class ResidentAgent {
 
   #begin(job: Job, resident: ResidentProcess): void {
     const { id, args, env, mark } = job.request;
-    const action = resident.begin({
+    const action = resident.take({
       id,
       action: args[0] ?? '',
       environment: { ...env, [OPERATION_MARK]: mark },
@@ -112,6 +112,8 @@ export class ResidentAgent {
       resident.release(action);
     };
     job.running = this.#options.supervise(job.request, onDone, action);
+    // Only now does the journal name the process, for a spawner that succeeds this one.
+    resident.begin(action);
   }
 
   #runAlone(job: Job): void {

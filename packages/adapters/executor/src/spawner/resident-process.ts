@@ -1,7 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { statSync } from 'node:fs';
-import { PassThrough } from 'node:stream';
 import {
   CONCURRENT_ACTIONS,
   RESIDENT_ACTION,
@@ -16,21 +15,52 @@ const STARTUP_LIMIT_MS = 20_000;
 const MAX_AGE_MS = 60 * 60_000;
 const OUTPUTS = ['stdout', 'stderr'] as const;
 
+/** The part of the process's output that belongs to one action. A stream would cost as much as the rest of a monitor. */
+class ActionOutput extends EventEmitter {
+  end(text = ''): void {
+    if (text !== '') this.emit('data', Buffer.from(text));
+    this.emit('close');
+    this.destroy();
+  }
+
+  destroy(): void {
+    this.removeAllListeners();
+  }
+}
+
 /** One action in a resident process. To its supervision it looks like a process that runs only this action. */
 class ResidentAction extends EventEmitter implements Child {
   readonly stdin = null;
-  readonly stdout = new PassThrough();
-  readonly stderr = new PassThrough();
+  readonly stdout = new ActionOutput();
+  readonly stderr = new ActionOutput();
   readonly request: ResidentRequest;
   readonly pid: number | undefined;
   readonly kill: Child['kill'];
   hasBegun = false;
+  #hasEnded = false;
 
   constructor(child: ChildProcess, request: ResidentRequest) {
     super();
     this.request = request;
     this.pid = child.pid;
     this.kill = (signal) => child.kill(signal);
+  }
+
+  complete(code: number, reasonLine: string): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    // The output was written before the result, so the same poll of the event loop reads it.
+    setImmediate(() => {
+      this.stdout.end();
+      this.stderr.end(reasonLine);
+      this.emit('exit', code, null);
+    });
+  }
+
+  exit(code: number | null, signal: string | null): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.emit('exit', code, signal);
   }
 }
 
@@ -59,16 +89,19 @@ export class ResidentProcess {
     const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const;
     this.#child = spawn(file, [RESIDENT_ACTION], { detached: true, stdio: [...stdio], env, cwd: '/' });
     for (const name of OUTPUTS) {
-      const each = (use: (output: PassThrough) => void) =>
-        this.#actions.forEach(({ [name]: output }) => void (output.writable && use(output)));
+      const outputs = () => [...this.#actions.values()].map((action) => action[name]);
       // The streams are missing if there were no descriptors for them.
-      this.#child[name]?.on('data', (chunk: Buffer) => each((output) => output.write(chunk)));
-      this.#child[name]?.on('close', () => each((output) => output.end()));
+      this.#child[name]?.on('data', (chunk: Buffer) => {
+        for (const output of outputs()) output.emit('data', chunk);
+      });
+      this.#child[name]?.on('close', () => {
+        for (const output of outputs()) output.end();
+      });
     }
     this.#child.on('message', (message: ResidentMessage) => this.#receive(message));
     this.#child.on('error', () => this.end());
     this.#child.on('exit', (code, signal) => {
-      for (const action of this.#actions.values()) action.emit('exit', code, signal);
+      for (const action of this.#actions.values()) action.exit(code, signal);
       this.end();
     });
   }
@@ -97,13 +130,16 @@ export class ResidentProcess {
     return this.hasBeenReady && !this.#isRetired && all.every((each) => CONCURRENT_ACTIONS.has(each));
   }
 
-  /** Sends an action. The caller must `release` it. */
-  begin(request: ResidentRequest): ResidentAction {
+  /** Reserves the process for an action. The caller must `release` it. */
+  take(request: ResidentRequest): ResidentAction {
     const action = new ResidentAction(this.#child, request);
     this.#actions.set(request.id, action);
+    return action;
+  }
+
+  begin({ request }: ResidentAction): void {
     // If the process has died, the action learns of its exit.
     this.#child.send(request, () => undefined);
-    return action;
   }
 
   release(action: ResidentAction): void {
@@ -136,16 +172,8 @@ export class ResidentProcess {
     const action = this.#actions.get(message.id);
     if (action === undefined) return;
     action.hasBegun = true;
-    // The output was written before this message, so the same poll of the event loop reads it.
-    if (message.type === 'done') setImmediate(() => complete(action, message));
+    if (message.type === 'done') action.complete(message.code, message.reasonLine);
   }
-}
-
-function complete(action: ResidentAction, { code, reasonLine }: { code: number; reasonLine: string }): void {
-  if (!action.stderr.writable) return;
-  action.stdout.end();
-  action.stderr.end(reasonLine);
-  action.emit('exit', code, null);
 }
 
 /** Returns a string that changes when the file is replaced, is rewritten or loses a permission. */

@@ -125,7 +125,7 @@ function handle(frame: ToSpawner): void {
 
 function supervise(request: SpawnRequest, onDone: OnDone, child?: Child): RunningOperation {
   const { mark, subject } = request;
-  journal?.recordPending(mark);
+  if (child === undefined) journal?.recordPending(mark);
   return new OperationProcess({
     request,
     baseEnvironment,
