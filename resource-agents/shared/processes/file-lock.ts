@@ -11,6 +11,7 @@ export async function withFileLock(
   // The child process holds the lock until its stdin closes.
   const holder = spawn('flock', [file, 'sh', '-c', 'echo; exec cat'], { stdio: ['pipe', 'pipe', 'ignore'] });
   holder.stdin.on('error', () => undefined);
+  const released = new Promise((resolve) => holder.once('close', resolve));
   const timer = setTimeout(() => holder.kill(), timeoutMs);
   const isLocked = await new Promise<boolean>((resolve, reject) => {
     holder.stdout.once('data', () => resolve(true));
@@ -22,6 +23,8 @@ export async function withFileLock(
     if (isLocked) await task();
   } finally {
     holder.stdin.end();
+    // A resident process would exit if its action left a program running.
+    await released;
   }
   return isLocked;
 }

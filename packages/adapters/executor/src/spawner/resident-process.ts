@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { statSync } from 'node:fs';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   CONCURRENT_ACTIONS,
   RESIDENT_ACTION,
@@ -46,15 +47,15 @@ class ResidentAction extends EventEmitter implements Child {
     this.kill = (signal) => child.kill(signal);
   }
 
-  complete(code: number, reasonLine: string): void {
+  async complete(code: number, reasonLine: string): Promise<void> {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    // The output was written before the result, so the same poll of the event loop reads it.
-    setImmediate(() => {
-      this.stdout.end();
-      this.stderr.end(reasonLine);
-      this.emit('exit', code, null);
-    });
+    // The output was written before the result, but possibly after the last poll. One more lies between two turns.
+    await nextTurn();
+    await nextTurn();
+    this.stdout.end();
+    this.stderr.end(reasonLine);
+    this.emit('exit', code, null);
   }
 
   exit(code: number | null, signal: string | null): void {
@@ -172,7 +173,7 @@ export class ResidentProcess {
     const action = this.#actions.get(message.id);
     if (action === undefined) return;
     action.hasBegun = true;
-    if (message.type === 'done') action.complete(message.code, message.reasonLine);
+    if (message.type === 'done') void action.complete(message.code, message.reasonLine);
   }
 }
 

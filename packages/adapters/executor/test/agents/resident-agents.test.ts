@@ -47,6 +47,7 @@ async function act(context) {
   if (does === 'die') process.kill(process.pid, 'SIGKILL');
   if (does === 'linger') setTimeout(() => writeFileSync(file + '.late', ''), 100);
   if (does === 'run') context.log('info', await context.runChecked('echo', ['said']));
+  if (does === 'say') context.log('info', context.instance);
   if (does === 'wait') await new Promise((resolve) => setTimeout(resolve, 300));
 }
 const monitor = async (context) => (await act(context), STATES[context.operation] ?? 'running');
@@ -144,6 +145,14 @@ describe('the resident process of an agent', () => {
     );
     expect(new Set((await Promise.all(monitors)).map(({ rcCode }) => rcCode))).toEqual(new Set([0]));
     expect(new Set(names.map((name) => runsOf(name)[0]?.pid)).size).toBeLessThan(17);
+  });
+
+  test('gives each of many quick actions its own output', async () => {
+    for (let round = 0; round < 50; round++) {
+      const names = Array.from({ length: 8 }, (_, at) => `r${round}-${at}`);
+      const results = await Promise.all(names.map((name) => run('monitor', name, { does: 'say' })));
+      expect(results.map(({ errorOutput }) => errorOutput)).toEqual(names.map((name) => `info: ${name}`));
+    }
   });
 
   test('asks the network for several addresses at once', async () => {

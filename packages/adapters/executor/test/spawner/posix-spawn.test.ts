@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { type Child, posixSpawn } from '../../src/spawner/posix-spawn.ts';
+import { posixSpawn } from '../../src/spawner/posix-spawn.ts';
 
 const LONG = Object.fromEntries(Array.from({ length: 12 }, (_, at) => [`LONG_${at}`, 'x'.repeat(100_000)]));
 const OPTIONS = { env: { PATH: '/usr/bin:/bin', TEXT: 'grün = "a"\nb', EMPTY: '', ...LONG }, cwd: '/usr' };
 
-function outcomeOf(child: Child | undefined): Promise<unknown[]> {
+function outcomeOf(child: ReturnType<typeof posixSpawn>): Promise<unknown[]> {
   const exit = new Promise((resolve) => child!.on('exit', (...status) => resolve(status)));
   return Promise.all([exit, text(child!.stdout!), text(child!.stderr!)]);
 }
