@@ -65,6 +65,8 @@ export class GraphWalker {
   /** Ready actions that wait for their `start-delay`. They count against no limit. */
   #delayed: Entry[] = [];
   readonly #inFlight = new Set<Entry>();
+  /** The probes of each node, less some that have finished. */
+  readonly #probes: Map<string | undefined, Entry[]>;
   #abortPriority = Number.NEGATIVE_INFINITY;
   /** Selects the actions that may still start after the transition was aborted. */
   #isAbortExempt: ((action: GraphAction) => boolean) | undefined;
@@ -94,6 +96,8 @@ export class GraphWalker {
     for (const entry of this.#entries.values()) this.#link(entry);
     for (const entry of this.#entries.values()) entry.rank = this.#rankOf(entry.synapse.action);
     this.#ready.sort((left, right) => left.rank - right.rank);
+    const probes = this.#entries.values().filter(({ synapse }) => isProbe(synapse.action));
+    this.#probes = Map.groupBy(probes, ({ synapse }) => executingNode(synapse.action));
   }
 
   get phase(): TransitionPhase {
@@ -141,6 +145,13 @@ export class GraphWalker {
       if ((state === 'waiting' || state === 'inFlight') && matches(synapse.action)) return true;
     }
     return false;
+  }
+
+  /** Returns whether a probe on a node waits or is in flight. It is asked after each result, and so scans nothing. */
+  hasOpenProbe(node: string): boolean {
+    const probes = this.#probes.get(node) ?? [];
+    while (['done', 'failed'].includes(probes.at(-1)?.state ?? '')) probes.pop();
+    return probes.length > 0;
   }
 
   failedActions(): GraphAction[] {

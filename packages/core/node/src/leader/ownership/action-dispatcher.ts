@@ -7,7 +7,7 @@ import type { Uses } from '../../node-context.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { CommandSender } from './command-sender.ts';
 import { instanceOf, type OwnershipTracker } from './ownership-tracker.ts';
-import { hasOpenProbe, type ProbeTracker } from './probe-tracker.ts';
+import type { ProbeTracker } from './probe-tracker.ts';
 
 type Context = Uses<
   'options' | 'timing' | 'timers' | 'outbox' | 'replica' | 'membership' | 'stalledReports' | 'nowMs'
@@ -125,7 +125,7 @@ export class ActionDispatcher {
     if (!STARTING.has(action.operation)) return { action, node, incarnation, ownershipRecord: undefined };
     // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded. An aborted transition
     // starts no more probes, so an action that survives the abort would wait for ever.
-    if (!record.probed && hasOpenProbe(walker, node))
+    if (!record.probed && walker.hasOpenProbe(node))
       return walker.phase === 'draining' ? 'impossible' : 'wait';
     const ownershipRecord = this.#ownership.ownershipRecordFor(action, node);
     if (ownershipRecord) {

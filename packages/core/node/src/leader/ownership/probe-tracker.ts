@@ -55,7 +55,7 @@ export class ProbeTracker {
     let isAwaited = false;
     for (const [node, incarnation] of this.#unprobed) {
       const record = members.get(node);
-      if (hasOpenProbe(walker, node) && record?.incarnation === incarnation) continue;
+      if (walker.hasOpenProbe(node) && record?.incarnation === incarnation) continue;
       this.#unprobed.delete(node);
       if (record?.status !== 'admitted' || record.incarnation !== incarnation) continue;
       const isNewer =
@@ -82,9 +82,4 @@ export class ProbeTracker {
           isProbe(action) && executingNode(action) === node && !histories?.has(action.resource?.id ?? ''),
       );
   }
-}
-
-/** Returns true if the transition has an unfinished probe on this node. */
-export function hasOpenProbe(walker: GraphWalker, node: string): boolean {
-  return walker.hasOpen((action) => isProbe(action) && executingNode(action) === node);
 }
