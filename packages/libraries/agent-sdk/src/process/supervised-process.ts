@@ -109,12 +109,17 @@ export class SupervisedProcess {
   async stop(options: { signal?: NodeJS.Signals; graceMs: number }): Promise<void> {
     const endMs = performance.now() + options.graceMs;
     const recorded = this.#recorded();
-    signalAll(this.#members(recorded), options.signal ?? 'SIGTERM');
-    while (this.#members(recorded).length > 0 && performance.now() < endMs) await pause();
-    const [survivor] = this.#members(recorded);
-    if (survivor !== undefined && options.signal !== 'SIGKILL') noteKill(survivor, options.graceMs);
+    let living = this.#members(recorded);
+    signalAll(living, options.signal ?? 'SIGTERM');
+    // The search reads every process of the host, so it is repeated only when those that it has found are gone.
+    while (living.length > 0 && performance.now() < endMs) {
+      await pause();
+      if (!living.some((pid) => findProcess(pid))) living = this.#members(recorded);
+    }
+    if (living.length > 0) living = this.#members(recorded);
+    if (living[0] !== undefined && options.signal !== 'SIGKILL') noteKill(living[0], options.graceMs);
     const killEndMs = performance.now() + KILL_WAIT_MS;
-    for (let living = this.#members(recorded); living.length > 0; living = this.#members(recorded)) {
+    for (; living.length > 0; living = this.#members(recorded)) {
       if (performance.now() > killEndMs) throw new AgentError(`process ${living[0]} survived SIGKILL`);
       signalAll(living, 'SIGKILL');
       await pause();
