@@ -2,11 +2,12 @@ import { loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { postgres } from '../../cluster/databases/fixtures/postgres.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
-import { addressOf } from '../../harness/rack/switch.ts';
+import { freeze } from '../../harness/rack/freeze.ts';
+import { addressOf, NETWORKS } from '../../harness/rack/switch.ts';
 import { pause, until } from '../../harness/timing.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
-export const EVENTS = ['killed server', 'lost node', 'switchover'] as const;
+export const EVENTS = ['killed server', 'lost node', 'hung node', 'switchover'] as const;
 export type Event = (typeof EVENTS)[number];
 
 export interface Measurements {
@@ -37,7 +38,7 @@ export async function measureCluster(
   cluster: ManagedCluster,
   repetitions: Readonly<Record<Event, number>>,
 ): Promise<Measurements> {
-  const outagesMs = { 'killed server': [], 'lost node': [], switchover: [] };
+  const outagesMs = { 'killed server': [], 'lost node': [], 'hung node': [], switchover: [] };
   const result: Measurements = { outagesMs, loads: [], commits: 0, lost: new Set() };
   const commits: Commit[] = [];
   await query(await awaitReady(cluster), 'create table written (value integer)');
@@ -80,13 +81,17 @@ async function measureEvent(
   await until('a commit before the event', TIMEOUT_MS, () => commits[before]?.host === oldHost);
   if (event === 'killed server') await primary.script(`kill -KILL $(${postgres.serverPid})`);
   else if (event === 'lost node') await cluster.powerOff(primary);
-  else await cluster.switchover(primary);
+  else if (event === 'hung node') {
+    freeze(primary.pid);
+    await cluster.network.cut(primary, NETWORKS);
+  } else await cluster.switchover(primary);
   const first = await until('a commit on another node', TIMEOUT_MS, () =>
     commits.slice(before).find(({ host }) => host !== oldHost),
   );
   await until('further commits', TIMEOUT_MS, () => (commits.at(-1)?.atMs ?? 0) > first.atMs + WATCH_MS);
   const times = commits.slice(before).map(({ atMs }) => atMs);
-  if (event === 'lost node') await cluster.powerOn(primary);
+  if (event === 'hung node') await cluster.powerOff(primary);
+  if (event.endsWith('node')) await cluster.powerOn(primary);
   return Math.max(...times.map((atMs, at) => atMs - (times[at - 1] ?? atMs)));
 }
 

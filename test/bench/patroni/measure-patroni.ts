@@ -1,6 +1,6 @@
 /**
  * Measures the time without writes of PostgreSQL under Holdfast and under Patroni with etcd, after a killed server, a
- * lost node and a planned switchover. The clusters run one after the other, so that neither loads the other.
+ * lost or hung node and a planned switchover. The clusters run one after the other, so that neither loads the other.
  *
  *   node --conditions=source test/bench/patroni/measure-patroni.ts
  *     [--repetitions 3] [--lost-nodes REPETITIONS] [--only holdfast|patroni] [--tolerance-ms 20000]
@@ -27,6 +27,7 @@ const { values } = parseArgs({
 const repetitions: Record<Event, number> = {
   'killed server': Number(values.repetitions),
   'lost node': Number(values['lost-nodes'] ?? values.repetitions),
+  'hung node': Number(values['lost-nodes'] ?? values.repetitions),
   switchover: Number(values.repetitions),
 };
 if (!Object.values(repetitions).every((count) => Number.isInteger(count) && count >= 1))
@@ -78,7 +79,9 @@ for (const [, create] of chosen) {
 console.log(
   `\nTime without writes: median and range of ${EVENTS.map((event) => repetitions[event]).join(', ')}\n`,
 );
-console.log(`| | ${EVENTS.join(' | ')} | commits lost | load |\n|---|---:|---:|---:|---:|---|`);
+console.log(
+  `| | ${EVENTS.join(' | ')} | commits lost | load |\n|---|${'---:|'.repeat(EVENTS.length + 1)}---|`,
+);
 for (const [name, result] of results) console.log(row(name, result));
 const [holdfast, patroni] = results.values();
 if (holdfast && patroni) {
