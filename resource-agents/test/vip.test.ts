@@ -243,6 +243,14 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     await expect.poll(state).toBe(own);
   });
 
+  test('removes an address that the interface has with two prefixes', async () => {
+    const parameters = { ip: '10.8.0.91' };
+    await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
+    sh(`ip -n ${one} address add 10.8.0.91/32 dev eth0`);
+    await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
+    expect(sh(`ip -n ${one} address`)).not.toContain('10.8.0.91');
+  });
+
   test('stops successfully if a concurrent stop has already removed the address', async () => {
     const parameters = { ip: '10.8.0.90' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
@@ -303,6 +311,30 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     expect(neighbour('10.8.0.93')).toBe(hardwareAddress(two));
     await agents.expectCode(`${two}:vip`, 'monitor', parameters, 0);
     await agents.expectCode(`${two}:vip`, 'stop', parameters, 0);
+  });
+
+  test('is announced again in the background, although its resident process exits, until it is handed over', async () => {
+    const parameters = { ip: '10.8.0.92', arp_count: '30' };
+    const stale = () =>
+      sh(`ip -n ${two} neigh replace 10.8.0.92 lladdr 02:00:00:00:00:99 dev eth0 nud stale`);
+    const known = () => sh(`ip -n ${two} neigh show 10.8.0.92`);
+    const residents = () =>
+      sh(`ip netns pids ${one} | xargs -r ps -o pid=,args= | grep 'vip.mjs resident$' || true`);
+    await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);
+    await expect.poll(residents, { timeout: 10_000 }).not.toBe('');
+    await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
+    const before = residents();
+    // An update ends the process.
+    agents.wrap(one, 'vip', `ip netns exec ${one}`);
+    await agents.run(`${one}:vip`, 'monitor', { ip: '10.8.0.93' }, { resource: 'other' });
+    await expect.poll(() => residents().includes(before), { timeout: 10_000 }).toBe(false);
+    stale();
+    await expect.poll(known, { timeout: 10_000 }).toContain(hardwareAddress(one));
+    await agents.expectCode(`${one}:vip`, 'migrate_to', parameters, 0);
+    stale();
+    await sleep(2500);
+    expect(known()).toContain('02:00:00:00:00:99');
+    await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
   });
 
   test('is announced again by its monitor, to correct stale ARP caches', async () => {

@@ -50,12 +50,21 @@ export async function announce(
   } catch (error) {
     return logFailure(error as Error);
   }
-  if (isResident()) void repeat(repetition, () => announceAddresses(context, set.addresses), { ref: false });
-  else {
-    const args = [process.argv[1] ?? '', REPEAT_ARGUMENT, JSON.stringify(repetition)];
+  const inOwnProcess = (rest: Repetition) => {
+    const args = [process.argv[1] ?? '', REPEAT_ARGUMENT, JSON.stringify(rest)];
     const options = { detached: true, stdio: 'ignore', env: context.environment } as const;
     spawn(process.execPath, args, options).on('error', logFailure).unref();
-  }
+  };
+  if (!isResident()) return inOwnProcess(repetition);
+  // The process may exit for the sake of another address.
+  let { count } = repetition;
+  const handOver = () => readIfPresent(repetition.file) === token && inOwnProcess({ ...repetition, count });
+  const announceAgain = () => {
+    count--;
+    return announceAddresses(context, set.addresses);
+  };
+  process.setMaxListeners(0).on('exit', handOver);
+  void repeat(repetition, announceAgain, { ref: false }).then(() => process.off('exit', handOver));
 }
 
 /** Ends early if the host has none of the addresses any more. */

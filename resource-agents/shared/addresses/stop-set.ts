@@ -57,13 +57,12 @@ export async function needsStop(set: AddressSet, record: SetRecord | undefined):
 export async function findRemovable(set: AddressSet, record: SetRecord | undefined): Promise<FoundAddress[]> {
   const find = addressFinder(await listInterfaces(set));
   const recorded = record?.addresses.map(({ ip: { address }, nic }) => ({ address, nic })) ?? [];
-  return withoutHostAddresses(set, [
-    ...new Set(
-      [...recorded, ...withRecordedNics(withoutSkipped(set, record?.skipped), record)].flatMap(
-        (ip) => find(ip) ?? [],
-      ),
-    ),
-  ]);
+  const wanted = [...recorded, ...withRecordedNics(withoutSkipped(set, record?.skipped), record)];
+  // An interface can have one address with several prefixes.
+  const entries = [...new Set(wanted.flatMap((ip) => find(ip) ?? []))].flatMap(({ address, on }) =>
+    on.addr_info.filter(({ local }) => local === address).map((listed) => ({ address, on, listed })),
+  );
+  return withoutHostAddresses(set, entries);
 }
 
 /** Omits the host's own addresses, which may be the only way to the host. */

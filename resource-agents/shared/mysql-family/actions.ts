@@ -8,7 +8,7 @@ import {
 import { isResident } from '../processes/resident-process.ts';
 import { findProgram } from './data-directory.ts';
 import { type Context, type Flavor, withFlavor } from './flavor.ts';
-import { idleState } from './idle-server.ts';
+import { idleState, stopObserving } from './idle-server.ts';
 import { inspect } from './inspect.ts';
 import { Instance } from './instance.ts';
 import type { PARAMETERS } from './parameters.ts';
@@ -71,7 +71,10 @@ export function commonDefinition(
       return idle ?? new Instance(context).monitor();
     }),
     start: bound((context) => new Instance(context).start()),
-    stop: bound((context) => new Instance(context).stop()),
+    stop: bound((context) => {
+      stopObserving(context);
+      return new Instance(context).stop();
+    }),
     promote: bound((context) => promote(context, new Instance(context))),
     demote: bound((context) => demote(context, new Instance(context))),
     notify: bound((context) => new Instance(context).notify()),

@@ -57,6 +57,11 @@ export async function idleState(context: Context): Promise<AgentState | undefine
   return own.role === 'primary' ? 'promoted' : 'running';
 }
 
+/** Ends the session of the monitors. */
+export function stopObserving({ runFolder, instance }: Context): void {
+  closeObserver(`${runFolder} ${instance}`);
+}
+
 function closeObserver(key: string): undefined {
   observers.get(key)?.session.close();
   observers.delete(key);

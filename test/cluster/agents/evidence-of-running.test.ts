@@ -103,4 +103,22 @@ group with-${id} ${id} ${id}-server`);
       (await failed()).every((each) => each === 'plain'),
     );
   });
+
+  test('the client of an unmanaged address outlasts a dead link, although another resource stops meanwhile', async () => {
+    await cluster.settled();
+    const first = await machineOf('ip72');
+    const other = cluster.machines.find((each) => each !== first) as Machine;
+    await cluster.configure(
+      `primitive bystander ocf:heartbeat:Dummy\nlocation beside bystander inf: ${first.name}`,
+    );
+    await first.holdfast('resource unmanage with-ip72');
+    await cluster.settled();
+    const client = other.spawnInteractive('bash', '-c', `cat < /dev/tcp/${addressOf('public', 72)}/7072`);
+    onTestFinished(() => void client.kill());
+    await once(client.stdout!, 'data');
+    await cluster.network.run('ip', 'link', 'set', `${first.name}-public`, 'down');
+    await until('the failure', 20_000, async () => (await failed()).includes('ip72'));
+    await first.holdfast('resource stop bystander --wait');
+    expect(await first.script('ss -Htn state established sport = :7072')).toContain(addressOf('public', 72));
+  });
 });

@@ -1,11 +1,14 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { inspect } from 'node:util';
 import { listPids, readProcessStat } from '@holdfast/linux';
 import { CONCURRENT_ACTIONS, type ResidentMessage, type ResidentRequest } from '@holdfast/protocol';
 import { unlessAbsent } from './absence.ts';
 import { logToStderr, reasonLine, writeAll } from './action-output.ts';
 import type { Agent } from './define-agent.ts';
 import { executeAction } from './execute-action.ts';
+import { EXIT_CODE } from './exit-code.ts';
 import type { Parameters } from './parameter.ts';
 
 /*
@@ -22,16 +25,27 @@ const PID_CYCLE_MS = 1000;
 /** Runs the actions that the daemon sends, until it closes the channel. */
 export function serveActions<P extends Parameters>(agent: Agent<P>): Promise<never> {
   const base = { ...process.env };
-  let active = 0;
+  const [directory, umask] = [process.cwd(), process.umask(0o022)];
+  const active = new Set<ResidentRequest>();
+  const origin = new AsyncLocalStorage<ResidentRequest>();
   // Node opens these at their first use, which would look like a leftover of that action.
   void [process.stdout, process.stderr];
   // The next daemon tells an unfinished action from a service by its process, so that process must outlive the channel.
-  const exitIfDone = () => active === 0 && !process.connected && process.exit(0);
+  const exitIfDone = () => active.size === 0 && !process.connected && process.exit(0);
   process.on('disconnect', exitIfDone);
+  process.on('uncaughtException', (error) => {
+    const request = origin.getStore();
+    // An ordinary process would have exited before this, so it must fail no action of another resource.
+    if (request !== undefined && !active.has(request)) return;
+    writeAll(2, `${inspect(error)}\n`);
+    process.exit(EXIT_CODE.generic);
+  });
   process.on('message', async (request: ResidentRequest) => {
-    active++;
-    await serve(agent, request, { ...base, ...request.environment });
-    active--;
+    active.add(request);
+    process.chdir(directory);
+    process.umask(umask);
+    await origin.run(request, () => serve(agent, request, { ...base, ...request.environment }));
+    active.delete(request);
     exitIfDone();
   });
   send({ type: 'ready', program: process.argv[1] ?? '' });

@@ -88,7 +88,7 @@ export class HostAgentRunner implements AgentRunner {
     this.#queue = new RunQueue({ maxParallel: options.maxParallel ?? 32 });
     this.#secrets = new ResourceSecrets(options.secretHost, options.logger);
     this.#broken = new BrokenAgents(options);
-    this.#cutOff = new CutOffClients(options.spawner);
+    this.#cutOff = new CutOffClients(options.spawner, options.host.applied);
   }
 
   async start(

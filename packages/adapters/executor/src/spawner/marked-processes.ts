@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { listPids, readProcessStat } from '@holdfast/linux';
-import { OPERATION_MARK } from './spawn-protocol.ts';
+import { RESIDENT_ACTION } from '@holdfast/protocol';
+import { OPERATION_MARK, RESIDENT_SUFFIX } from './spawn-protocol.ts';
 
 /** A process as listed in /proc. */
 export interface ProcessEntry {
@@ -68,7 +69,12 @@ function readMark(pid: number): string | undefined {
     const start = environment.startsWith(PREFIX) ? 0 : environment.indexOf(`\0${PREFIX}`) + 1;
     if (start === 0 && !environment.startsWith(PREFIX)) return undefined;
     const end = environment.indexOf('\0', start);
-    return environment.slice(start + PREFIX.length, end < 0 ? undefined : end);
+    const mark = environment.slice(start + PREFIX.length, end < 0 ? undefined : end);
+    if (!mark.endsWith(RESIDENT_SUFFIX)) return mark;
+    // An agent may have copied its first environment to a service, which belongs to no operation in flight.
+    return readFileSync(`/proc/${pid}/cmdline`, 'latin1').endsWith(`\0${RESIDENT_ACTION}\0`)
+      ? mark
+      : undefined;
   } catch (error) {
     return ignoreIfGone(error);
   }

@@ -103,10 +103,14 @@ export class ResidentAgent {
       action: args[0] ?? '',
       environment: { ...env, [OPERATION_MARK]: mark },
     });
+    // A timer can expire before the answer is read.
+    const killIfSilent = () => setImmediate(() => action.hasBegun || action.kill('SIGKILL'));
+    const silence = setTimeout(killIfSilent, Math.min(MAX_WAIT_MS, job.request.timeoutMs / 2));
     const onDone: OnDone = (report) => {
+      clearTimeout(silence);
       const isEnded = report.timedOut || report.cancelled;
       if (isEnded) resident.end();
-      // A process that died while it was idle shows nothing about the action.
+      // A process that died or hung while it was idle shows nothing about the action.
       if (!isEnded && !action.hasBegun) this.#runAlone(job);
       else job.onDone(report);
       resident.release(action);

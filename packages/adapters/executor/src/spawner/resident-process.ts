@@ -14,6 +14,7 @@ import type { Child } from './posix-spawn.ts';
 const STARTUP_LIMIT_MS = 20_000;
 /** The age at which a process is replaced, to bound memory leaks in the agent. */
 const MAX_AGE_MS = 60 * 60_000;
+const EXIT_MS = 1000;
 const OUTPUTS = ['stdout', 'stderr'] as const;
 
 /** The part of the process's output that belongs to one action. A stream would cost as much as the rest of a monitor. */
@@ -150,12 +151,14 @@ export class ResidentProcess {
     else this.#onChange();
   }
 
-  /** Takes no further action, and kills the process once it has none. Whatever its actions have started stays. */
+  /** Takes no further action, and ends the process once it has none. Whatever its actions have started stays. */
   end(): void {
     clearTimeout(this.#startup);
     this.#isRetired = true;
     if (this.#actions.size === 0) {
-      this.#child.kill('SIGKILL');
+      // The process may hand background work over as it exits.
+      if (this.#child.connected) this.#child.disconnect();
+      setTimeout(() => this.#child.kill('SIGKILL'), EXIT_MS);
       // A service may have inherited the pipes.
       for (const name of OUTPUTS) this.#child[name]?.destroy();
     }

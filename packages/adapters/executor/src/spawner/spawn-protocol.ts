@@ -94,12 +94,14 @@ export interface ProcessExit {
 /** Environment variable that identifies the operation a process belongs to. Descendants inherit it. */
 export const OPERATION_MARK = 'HOLDFAST_OPERATION';
 
+export const RESIDENT_SUFFIX = '-resident';
+
 /**
  * Returns the mark of the resident processes, given any operation mark of the same daemon. /proc shows only the initial
  * environment, so a resident process keeps this mark, and only its children have the operation's mark.
  */
 export function residentMark(mark: string): string {
-  return mark.replace(/-\d+$/, '-resident');
+  return mark.replace(/-\d+$/, RESIDENT_SUFFIX);
 }
 
 /** Returns the marks of all processes that may still be running an operation after its spawner died. */

@@ -28,6 +28,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { AgentError, defineAgent, runAgent } from '${SDK}';
 const seen = new WeakSet();
+const FIRST_ENVIRONMENT = { ...process.env };
 const STATES = { stop: 'stopped', promote: 'promoted' };
 async function act(context) {
   if (seen.has(context)) return;
@@ -37,6 +38,7 @@ async function act(context) {
   const does = asked.endsWith(' once') && existsSync(file) ? '' : asked.split(' ')[0];
   const background = () => spawn('sleep', ['60'], { detached: true, stdio: 'ignore' });
   let child = ['hang', 'spin', 'die', 'serve'].includes(does) ? background() : undefined;
+  if (does === 'inherit') child = spawn('sleep', ['60'], { detached: true, stdio: 'ignore', env: FIRST_ENVIRONMENT });
   child?.unref();
   if (does === 'daemonize') child = { pid: Number(execFileSync('sh', ['-c', 'env -i sleep 60 >&- 2>&- & echo $!'])) };
   const run = { pid: process.pid, child: child?.pid, startedAs: process.argv[2], action: context.operation, secret };
@@ -47,6 +49,11 @@ async function act(context) {
   if (does === 'die') process.kill(process.pid, 'SIGKILL');
   if (does === 'linger') setTimeout(() => writeFileSync(file + '.late', ''), 100);
   if (does === 'run') context.log('info', await context.runChecked('echo', ['said']));
+  if (does === 'throw-later') AbortSignal.timeout(50).addEventListener('abort', () => { throw new Error('late'); });
+  if (does === 'reject-later') setTimeout(() => Promise.reject(new Error('late')), 50).unref();
+  if (does === 'throw') await new Promise(() => setTimeout(() => { throw new Error('its own'); }, 10));
+  if (does === 'wander') process.chdir('/tmp'), process.umask(0o77);
+  if (does === 'place') context.log('info', process.cwd() + ' ' + process.umask());
   if (does === 'say') context.log('info', context.instance);
   if (does === 'wait') await new Promise((resolve) => setTimeout(resolve, 300));
 }
@@ -213,6 +220,27 @@ describe('the resident process of an agent', () => {
     expect(existsSync(join(directory, 'run', 'a.late'))).toBe(false);
   });
 
+  test.each(['throw-later', 'reject-later'])(
+    'fails no action for a late error of another: %s',
+    async (does) => {
+      expect(await run('monitor', 'a', { does })).toMatchObject({ rcCode: 0 });
+      expect(await run('stop', 'b', { does: 'wait' })).toMatchObject({ rcCode: 0 });
+      const crash = { rcCode: 1, errorOutput: expect.stringContaining('its own') };
+      expect(await run('stop', 'b', { does: 'throw' })).toMatchObject(crash);
+    },
+  );
+
+  test('begins each action with the same directory and umask', async () => {
+    const before = await run('monitor', 'a', { does: 'place' });
+    await run('monitor', 'b', { does: 'wander' });
+    expect((await run('monitor', 'a', { does: 'place' })).errorOutput).toBe(before.errorOutput);
+  });
+
+  test('hangs while it is idle, and the next action does not fail', async () => {
+    process.kill((await next()).pid, 'SIGSTOP');
+    expect(await run('stop', 'a', {}, 4000)).toMatchObject({ rcCode: 0, opStatus: 0 });
+  });
+
   test('is replaced when the launcher or the program has been updated', async () => {
     const pids = [(await next()).pid];
     for (const file of [launcher(), join(directory, 'agent.mjs')]) {
@@ -238,12 +266,15 @@ describe('the resident process of an agent', () => {
   });
 
   test('is killed with its children before its action is repeated, if the spawner dies', async () => {
+    await run('start', 'service', { does: 'inherit' });
+    const service = runsOf('service')[0]!.child;
+    onTestFinished(() => void process.kill(service, 'SIGKILL'));
     const result = run('monitor', 'hung', { does: 'hang once' });
     await expect.poll(() => runsOf('hung'), { timeout: 10_000 }).toHaveLength(1);
     process.kill(host.spawner, 'SIGKILL');
     expect(await result).toMatchObject({ rcCode: 0 });
     const { pid, child } = runsOf('hung')[0]!;
-    expect([pid, child].filter(isAlive)).toEqual([]);
+    expect([pid, child, service].filter(isAlive)).toEqual([service]);
   });
 
   test('is killed by the next daemon if it outlives its own during an action', async () => {
