@@ -2,7 +2,7 @@ import { ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { neverPromotedOf } from '../../shared/database/never-promoted.ts';
-import { type Peers, readPeers } from '../../shared/database/peers.ts';
+import { type Peer, type Peers, readPeers } from '../../shared/database/peers.ts';
 import { pendingProgram } from '../../shared/database/replaced-program.ts';
 import { homeOf, identityOf, versionOf } from '../../shared/database/server-programs.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
@@ -252,7 +252,7 @@ export function connectionTo(
     user,
     application_name: standbyName(context, own),
     ...KEEPALIVES,
-    ...(tls && DEMANDS[tls]),
+    ...tlsDemands(tls),
     // These are the defaults. A server that was started by hand may have root's HOME, which it must not even search.
     ...(tls &&
       home && {
@@ -264,6 +264,11 @@ export function connectionTo(
     ([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`,
   );
   return `${quoted.join(' ')} ${conninfo}`.trim();
+}
+
+/** Returns the connection parameters with which a client demands all the protection that a server offers. */
+export function tlsDemands(tls: Peer['tls']): Readonly<Record<string, string>> {
+  return tls ? DEMANDS[tls] : {};
 }
 
 /** Returns `HOST:PORT` of a node's server, assuming that it uses the same port as the local one. */

@@ -7,8 +7,8 @@ import { runAsServerUser } from '../../shared/database/server-programs.ts';
 import { versionNotes } from '../../shared/database/tested-versions.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readControl, scanWal } from './data-files.ts';
-import { isStartedAtBoot } from './packaged-cluster.ts';
-import type { Context } from './parameters.ts';
+import { isStartedAtBoot, isUnknownToDebian } from './packaged-cluster.ts';
+import { type Context, isManaged } from './parameters.ts';
 import { unfinishedRecoveryReason } from './recovery-target.ts';
 import { inspectedFacts } from './rehearsal-facts.ts';
 import { configErrorIn } from './server-log.ts';
@@ -56,10 +56,8 @@ export async function hazardsOf(context: Context, facts?: ServerStatus): Promise
           `fsync and synchronous_commit are unknown: ${message}`,
         ]),
   ]);
-  return [
-    ...settings,
-    ...units.filter((each) => isStartedAtBoot(context) || !each.includes(' postgresql.service ')),
-  ];
+  const isLeftAlone = !isStartedAtBoot(context) || (isManaged(context) && isUnknownToDebian(context));
+  return [...settings, ...units.filter((each) => !isLeftAlone || !each.includes(' postgresql.service '))];
 }
 
 /** Lists the hazards in the configuration files and in `options`. @throws AgentError if they cannot be read */

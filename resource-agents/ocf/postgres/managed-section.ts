@@ -52,6 +52,16 @@ export class ManagedSection {
     replaceFileSync(path, this.textWith(lines), options);
   }
 
+  /** Removes the section, and leaves these of its lines to the host. */
+  dissolve(isKept: (line: string) => boolean): void {
+    const present = lstatSync(this.path, { throwIfNoEntry: false });
+    const all = this.#read().split('\n');
+    const { own } = this.#parts();
+    if (!present || !all.includes(this.#begin)) return;
+    const lines = all.toSpliced(all.indexOf(this.#begin), own.length + 2, ...own.filter(isKept));
+    replaceFileSync(this.path, lines.join('\n'), { mode: present.mode & 0o777, owner: present });
+  }
+
   #parts(path = this.path): { own: string[]; others: string[] } {
     const others = this.#read(path).split('\n');
     if (others.at(-1) === '') others.pop();

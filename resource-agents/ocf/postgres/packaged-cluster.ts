@@ -83,6 +83,11 @@ export function isStartedAtBoot(context: Context): boolean {
   return !/^\s*(manual|disabled)\b/m.test((file && unlessAbsent(() => readFileSync(file, 'utf8'))) ?? '');
 }
 
+/** Returns true if Debian's `postgresql.service` cannot start this server, because it does not know it. */
+export function isUnknownToDebian(context: Context): boolean {
+  return startFile(context) === undefined && existsSync('/usr/bin/pg_ctlcluster');
+}
+
 export function startFile(context: Context): string | undefined {
   const config = configurationFile(context);
   return config?.startsWith('/etc/postgresql/') ? join(dirname(config), 'start.conf') : undefined;

@@ -152,6 +152,11 @@ export function hostsOf({ parameters }: Context, node: string): string[] {
   return pairs.flatMap((pair) => (pair?.[1] === node && pair[2]) || []);
 }
 
+/** Returns the superuser as which `holdfast db psql` logs in. */
+export function adminRole({ parameters }: Context): string {
+  return `${parameters.replication_user}_admin`;
+}
+
 /** Returns true if the agent maintains the replication role, its password and its access rules. */
 export function isManaged({ parameters }: Context): boolean {
   // The superuser must not get a password with which it could log in from anywhere.

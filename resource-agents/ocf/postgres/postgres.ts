@@ -8,6 +8,7 @@ import {
   ReplicationBoard,
   type replication,
 } from '@holdfast/agent-sdk';
+import { isOtherDatabase } from '@holdfast/replication';
 import { refreshNeverPromoted } from '../../shared/database/never-promoted.ts';
 import { directoryState } from '../../shared/database/new-database.ts';
 import { readPeers } from '../../shared/database/peers.ts';
@@ -287,6 +288,8 @@ async function reportCleanShutdown(context: Context, isArchiving: boolean): Prom
   const stopped = hasCrashed || isStandby(context) ? undefined : await cleanShutdownOf(context, isArchiving);
   if (!stopped) return;
   const { board, record, node } = await readClusterView(context);
+  // The database of a new installation must stay as it is, or it could not be shown to be unused.
+  if (record && stopped.report.position && isOtherDatabase(stopped.report.position, record)) return;
   const noted = record &&
     isRecordedPrimary(record, { ...stopped.report, node }) && {
       ...record,

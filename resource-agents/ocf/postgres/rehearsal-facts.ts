@@ -20,7 +20,7 @@ import { fitnessOf } from './fitness.ts';
 import { lastBackup } from './last-backup.ts';
 import { recentLocalData } from './local-data.ts';
 import { outsideStandbys } from './outside-standbys.ts';
-import type { Context } from './parameters.ts';
+import { adminRole, type Context } from './parameters.ts';
 import { examinePeers, peersOf } from './peer-connections.ts';
 import { missingRewindPrivileges, replicationError, tablespacesOfPrimary } from './remote-primary.ts';
 import { sha256 } from './roles.ts';
@@ -32,10 +32,11 @@ const NOT_COPIED = /^(pg_wal|pg_replslot|pgsql_tmp.*)$/;
 /** The pauses between two examinations of this node, and of its connections to the others, while nothing changes. */
 const STEADY_SECONDS = { local: 50, peers: 80, backup: 60 };
 /** A digest of the rules that admit clients over TCP. Those for replication are tested with real connections. */
-const accessRulesQuery = (replicator: string) => `select left(encode(sha256(convert_to(coalesce(string_agg(
+const accessRulesQuery = (context: Context) => `select left(encode(sha256(convert_to(coalesce(string_agg(
     row(type, database, user_name, address, netmask, auth_method)::text, ' ' order by line_number), ''), 'UTF8')), 'hex'), 8)
   from pg_hba_file_rules where type <> 'local' and database <> '{replication}'
-    and (user_name <> array[${text(replicator)}] or address = 'all')`;
+    and (user_name <> array[${text(context.parameters.replication_user)}] or address = 'all')
+    and user_name <> array[${text(adminRole(context))}]`;
 
 /** A repair must wait for something that happens on another node. The data is unchanged. */
 export class PostponedError extends AgentError {}
@@ -133,8 +134,7 @@ async function examine(context: Context, status: ServerStatus | undefined): Prom
   try {
     const privileges =
       status && (await missingRewindPrivileges(context, (sql) => monitorQuery(context, sql)));
-    const accessRules =
-      status && (await monitorQuery(context, accessRulesQuery(context.parameters.replication_user)));
+    const accessRules = status && (await monitorQuery(context, accessRulesQuery(context)));
     const programs = ['pg_rewind', 'pg_waldump'].map((name) =>
       missingProgram(programDirectory(context), name),
     );

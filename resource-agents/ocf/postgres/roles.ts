@@ -120,7 +120,7 @@ export async function confirmLogin(context: Context, database: string, login: st
   );
 }
 
-async function applications(context: Context): Promise<{ database: string; login: string }[]> {
+export async function applications(context: Context): Promise<{ database: string; login: string }[]> {
   const rows = await query(
     context,
     `select json_agg(json_build_object('database', rolname, 'login', substr(note, ${MARK.length + 1})) order by oid)
@@ -130,7 +130,7 @@ async function applications(context: Context): Promise<{ database: string; login
 }
 
 /** Runs statements that must appear in neither the process list nor the server's log. @throws AgentError */
-async function runScript(context: Context, script: string): Promise<void> {
+export async function runScript(context: Context, script: string): Promise<void> {
   const args = [
     ...endpointArguments(context),
     '-d',
@@ -147,7 +147,7 @@ async function runScript(context: Context, script: string): Promise<void> {
 }
 
 /** Returns what PostgreSQL stores for a password (RFC 5803), so that the server never sees the password itself. */
-function scramVerifier(password: string, salt: Buffer = randomBytes(16)): string {
+export function scramVerifier(password: string, salt: Buffer = randomBytes(16)): string {
   const salted = pbkdf2Sync(password.normalize('NFKC'), salt, ITERATIONS, 32, 'sha256');
   const key = (label: string) => createHmac('sha256', salted).update(label).digest();
   const [stored, server] = [sha256(key('Client Key')), key('Server Key')].map((each) =>
@@ -160,10 +160,10 @@ export function sha256(data: string | Buffer): Buffer {
   return createHash('sha256').update(data).digest();
 }
 
-function unless(rows: string, statement: string): string {
+export function unless(rows: string, statement: string): string {
   return `select ${text(statement)} where not exists (${rows}) \\gexec`;
 }
 
-function roleExists(role: string): string {
+export function roleExists(role: string): string {
   return `select from pg_roles where rolname = ${text(role)}`;
 }

@@ -15,16 +15,19 @@ import {
 import { finishSetAside, setAside, setAsideProblem } from '../../shared/database/set-aside.ts';
 import { backgroundContext } from '../../shared/processes/background-context.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
+import { adminLogin } from './admin-login.ts';
 import { connectionTo, readClusterView } from './cluster-view.ts';
 import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { readControl } from './data-files.ts';
 import { presentLocalData } from './local-data.ts';
-import { isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
+import { isUnknownToDebian, isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
+import { release } from './release.ts';
 import { unloadedProblem } from './reload-server.ts';
 import { replicationError } from './remote-primary.ts';
 import { confirmLogin, createApplication, nextLogin } from './roles.ts';
+import { replaceServerFile } from './server-file.ts';
 import { isReady, isStandby, readServerStatus } from './server-status.ts';
 import { isReservedSetting } from './setting-checks.ts';
 import {
@@ -44,8 +47,17 @@ type Step = (context: Context, argument: (name: string) => string) => Promise<un
 
 /** Each step can be repeated. One that changes anything must not be in `READING_SETUP_STEPS` of @holdfast/ports. */
 const STEPS: Readonly<Record<string, Step>> = {
-  survey,
-  prepare: (context, argument) => prepare(context, argument('source'), argument('adopts') === 'true'),
+  survey: (context, argument) => survey(context, argument('port')),
+  prepare: (context, argument) =>
+    prepare(context, {
+      source: argument('source'),
+      adopts: argument('adopts') === 'true',
+      port: argument('port'),
+    }),
+  // An agent of an earlier release refuses this step, and so a removal that it could not complete.
+  'check-release': async (context) => void (await identityOf(context)),
+  release: (context, argument) => release(context, argument('shutdown')),
+  'admin-login': adminLogin,
   check: async (context) => refuse(await sharedProblem(context)),
   'check-settings': async (context) => refuse(await checkSettings(context)),
   verify: (context, argument) => verify(context, argument('reloads') === 'true'),
@@ -65,20 +77,28 @@ export async function setup({ environment }: AgentContext): Promise<ActionResult
   const argument = (name: string) => environment[`OCF_RESKEY_${name}`] ?? '';
   const at = (pgdata: string) =>
     backgroundContext(PARAMETERS, 'setup', { ...environment, OCF_RESKEY_pgdata: pgdata });
-  const context = at(argument('pgdata') || packagedDirectory(programDirectory(at('/nonexistent'))));
+  const context = at(
+    argument('pgdata') || packagedDirectory(programDirectory(at('/nonexistent')), argument('name')),
+  );
   const step = Object.hasOwn(STEPS, argument('step')) ? STEPS[argument('step')] : undefined;
   if (!step) throw new AgentError(`the action setup has no step "${argument('step')}"`);
   return { code: 0, output: `${JSON.stringify((await step(context, argument)) ?? null)}\n` };
 }
 
-/** Returns the data directory that belongs to the programs of a Debian, PGDG or Red Hat package. */
-function packagedDirectory(programs: string): string {
+/**
+ * Returns the data directory that belongs to the programs of a Debian, PGDG or Red Hat package.
+ * @param name selects a directory beside that one, for a further database
+ */
+function packagedDirectory(programs: string, name: string): string {
   const debian = /^\/usr\/lib\/postgresql\/(\d+)\//.exec(programs)?.[1];
   const pgdg = /^\/usr\/pgsql-(\d+)\//.exec(programs)?.[1];
-  return debian ? `/var/lib/postgresql/${debian}/main` : join('/var/lib/pgsql', pgdg ?? '', 'data');
+  return debian
+    ? `/var/lib/postgresql/${debian}/${name || 'main'}`
+    : join('/var/lib/pgsql', pgdg ?? '', name || 'data');
 }
 
-async function survey(context: Context): Promise<HostSurvey> {
+/** @param wantedPort applies if no configuration exists yet */
+async function survey(context: Context, wantedPort: string): Promise<HostSurvey> {
   const { pgdata: directory } = context.parameters;
   await identityOf(context);
   const printed = await runAsServerUser(context, 'postgres', ['--version']);
@@ -86,13 +106,16 @@ async function survey(context: Context): Promise<HostSurvey> {
   if (series === undefined) throw new AgentError(`postgres does not print its version: ${lastLine(printed)}`);
   if (Number(series) < OLDEST_SERIES) refuse(`PostgreSQL ${series} is older than ${OLDEST_SERIES}`);
   const units = await unitHazards(context, ['postgresql*', 'patroni*']);
-  refuse(units.find((each) => !(startFile(context) && each.includes(' postgresql.service '))));
+  const isDebian = startFile(context) !== undefined || isUnknownToDebian(context);
+  refuse(units.find((each) => !(isDebian && each.includes(' postgresql.service '))));
   const data = await dataOf(context);
   if (data === 'unused' && !existsSync(join(directory, CREATED))) refuse(setAsideProblem(directory));
   const settings = new Map(settingsIn(mainFile(context)));
-  const port = settings.get('port') ?? '5432';
+  const isNew = data !== 'database' && configurationFile(context) === undefined;
+  const port = settings.get('port') ?? (isNew ? wantedPort || '5432' : '5432');
   const isRunning = postmasterPid(directory) !== undefined;
-  if (!isRunning && (await isListening(Number(port)))) refuse(`another server listens on port ${port}`);
+  if (!isRunning && (await isListening(Number(port))))
+    refuse(`another server listens on port ${port}${isNew ? ': choose another with --port' : ''}`);
   const lines = (unlessAbsent(() => readFileSync(hbaFile(context), 'utf8')) ?? '')
     .replaceAll('\\\n', '')
     .split('\n');
@@ -129,7 +152,10 @@ async function dataOf(context: Context): Promise<HostSurvey['data']> {
  * Leaves a stopped database on the source node, and room for a replica on any other. The source gets a new database
  * too, because hosts that were cloned from one image have the same system identifier in theirs.
  */
-async function prepare(context: Context, source: string, adopts: boolean): Promise<{ movedTo?: string }> {
+async function prepare(
+  context: Context,
+  { source, adopts, port }: { readonly source: string; readonly adopts: boolean; readonly port: string },
+): Promise<{ movedTo?: string }> {
   const { pgdata } = context.parameters;
   const isSource = source === context.nodeName;
   finishSetAside(pgdata);
@@ -139,11 +165,11 @@ async function prepare(context: Context, source: string, adopts: boolean): Promi
   if (data === 'database' || (isSource && (adopts || existsSync(join(pgdata, CREATED))) && data === 'unused'))
     return {};
   const moved = data === 'unused' ? { movedTo: setAside(pgdata) } : {};
-  if (isSource && !adopts) await makeDatabase(context, (_, directory) => initdb(context, directory));
+  if (isSource && !adopts) await makeDatabase(context, (_, directory) => initdb(context, directory, port));
   return moved;
 }
 
-export async function initdb(context: Context, directory: string): Promise<void> {
+export async function initdb(context: Context, directory: string, port = ''): Promise<void> {
   const args = [
     '-D',
     directory,
@@ -164,6 +190,14 @@ export async function initdb(context: Context, directory: string): Promise<void>
   // Files in the data directory would take the place of the package's.
   if (configurationFile(context) !== undefined)
     for (const name of CONFIGURATION_FILES) rmSync(join(directory, name));
+  else if (port !== '') {
+    const path = join(directory, 'postgresql.conf');
+    replaceServerFile(
+      directory,
+      { path, temporary: `${path}.new` },
+      `${readFileSync(path, 'utf8')}port = ${Number(port)}\n`,
+    );
+  }
 }
 
 /** Fails until this node's server has loaded the parameters, and its password opens the primary. */

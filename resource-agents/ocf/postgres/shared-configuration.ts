@@ -12,7 +12,7 @@ import { postmasterPid, signalAll } from '../../shared/processes/server-processe
 import { AUTO_CONF } from './auto-conf.ts';
 import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { ManagedSection } from './managed-section.ts';
-import { type Context, isManaged } from './parameters.ts';
+import { adminRole, type Context, isManaged } from './parameters.ts';
 import { query } from './server-status.ts';
 import { ownSettings } from './server-tls.ts';
 import { settingsProblem } from './setting-checks.ts';
@@ -24,7 +24,7 @@ import { settingsProblem } from './setting-checks.ts';
 
 const LISTEN = "listen_addresses = '*'";
 const AGENT_RULE =
-  /^(local all ".*" peer|host (replication|postgres) ".*" \S+ scram-sha-256|host all ".*" all reject)$/;
+  /^(local all ".*" peer|host (replication|postgres) ".*" \S+ scram-sha-256|host all ".*" all reject|host all ".*_admin" \S+ scram-sha-256)$/;
 const RULE_ERROR = `select line_number || ' ' || coalesce(error, 'invalid rule') from pg_hba_file_rules
   where error is not null or type is null order by line_number limit 1`;
 
@@ -159,7 +159,8 @@ function settingLines(context: Context): string[] {
 }
 
 /** These come first, so that no other rule can lock out the agent or a replica. */
-function agentRules({ parameters: { pgdata, user, replication_user: replicator } }: Context): string[] {
+function agentRules(context: Context): string[] {
+  const { pgdata, user, replication_user: replicator } = context.parameters;
   const nodes = admittedAddresses(rememberedPeers(pgdata))?.map(
     (each) => `${each}/${isIPv6(each) ? 128 : 32}`,
   );
@@ -172,6 +173,8 @@ function agentRules({ parameters: { pgdata, user, replication_user: replicator }
     ),
     // The role can read every file of the server, so a rule for all clients must not admit it.
     ...(nodes ? [`host all "${replicator}" all reject`] : []),
+    ...['samehost', ...(nodes ?? [])].map((each) => `host all "${adminRole(context)}" ${each} scram-sha-256`),
+    `host all "${adminRole(context)}" all reject`,
   ];
 }
 
@@ -198,6 +201,17 @@ async function sectionsOf(
     hba: new ManagedSection(hbaFile(context), { ...common, place: 'first' }),
     passwords: await passwordSection(context, owner),
   };
+}
+
+/** Hands the files back to the host. The shared settings and rules stay in effect. @throws AgentError */
+export async function dissolveShared(context: Context): Promise<void> {
+  const { settings, hba, passwords } = await sectionsOf(context);
+  const roles = [context.parameters.replication_user, adminRole(context)].map((each) => ` "${each}" `);
+  await withSharedLock(context, async () => {
+    passwords.dissolve(() => false);
+    settings.dissolve(() => true);
+    hba.dissolve((line) => !AGENT_RULE.test(line) || !roles.some((each) => line.includes(each)));
+  });
 }
 
 /** Lets a node that has no data yet log in to the primary. @throws AgentError */

@@ -57,7 +57,13 @@ export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
 export { acceptance } from './database/change-costs.ts';
-export { changeShared, pendingSettings, repairSettings, requireShared } from './database/change-shared.ts';
+export {
+  changeShared,
+  pendingSettings,
+  repairSettings,
+  requireShared,
+  sharingProblem,
+} from './database/change-shared.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';
 export { createDatabase } from './database/create-database.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';
@@ -69,9 +75,17 @@ export {
   type DatabaseView,
   databaseAsJson,
   parametersOf,
+  postgresResources,
   readDatabases,
   valueIn,
 } from './database/read-databases.ts';
+export {
+  deleteDatabase,
+  finishRemoval,
+  planRemoval,
+  type RemovedDatabase,
+  unfinishedRemovals,
+} from './database/remove-database.ts';
 export { reinitReplica } from './database/restart-instance.ts';
 export {
   describeStep,
@@ -81,6 +95,7 @@ export {
 } from './database/rolling-restart.ts';
 export {
   type Credentials,
+  checkNodes,
   connectionString,
   generatePassword,
   handOutLogin,

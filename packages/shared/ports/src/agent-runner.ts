@@ -26,6 +26,7 @@ export const READING_SETUP_STEPS = [
   'verify',
   'pending',
   'local-data',
+  'check-release',
 ] as const;
 
 /**

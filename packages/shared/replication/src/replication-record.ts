@@ -42,6 +42,8 @@ export interface ReplicationRecord {
   readonly hasLocalData?: true;
   /** Nodes whose replicas the primary last saw within the failover lag limit. Cleared by a promotion. */
   readonly withinLagLimit?: readonly string[];
+  /** What a `db` command needs to complete or undo its work after an interruption. Cleared by the next promotion. */
+  readonly unfinished?: string;
   /** The most recent promotions, newest last. */
   readonly promotions: readonly PromotionNote[];
 }
@@ -87,6 +89,7 @@ export function replicationRecordToText(record: ReplicationRecord): string {
     shutdown: record.shutdown,
     local: record.hasLocalData?.toString(),
     withinLagLimit: record.withinLagLimit?.join(',') || undefined,
+    unfinished: record.unfinished,
     ...Object.fromEntries(notes),
   });
 }
@@ -115,6 +118,7 @@ export function replicationRecordFromText(text: string): ReplicationRecord | und
     ...(fields.shutdown === undefined ? {} : { shutdown: fields.shutdown }),
     ...(fields.local === 'true' ? { hasLocalData: true } : {}),
     ...(fields.withinLagLimit ? { withinLagLimit: fields.withinLagLimit.split(',') } : {}),
+    ...(fields.unfinished ? { unfinished: fields.unfinished } : {}),
     promotions,
   };
 }

@@ -54,3 +54,9 @@ export interface ApplicationLogin {
   /** Whether the step has given it the password. */
   readonly isNew: boolean;
 }
+
+/** A login as a superuser, as the step `admin-login` of that action returns it. */
+export interface AdminLogin {
+  /** The environment variables of libpq, with the password. */
+  readonly environment: Readonly<Record<string, string>>;
+}

@@ -14,12 +14,17 @@ export async function requireShared(
   { needsPrimary = true } = {},
 ): Promise<DatabaseState> {
   const state = await procedure.require(() => undefined, { needsPrimary });
+  const problem = sharingProblem(state);
+  if (problem !== undefined) throw procedure.refusal(problem);
+  return state;
+}
+
+/** Returns why the agent does not maintain the files and roles of a database, or undefined if it does. */
+export function sharingProblem(state: DatabaseState): string | undefined {
   const parameter = parametersOf(state.information, state.id);
   const [user, replicator] = ['user', 'replication_user'].map((name) => parameter(name) ?? 'postgres');
-  if (parameter('replication_password') && replicator !== user) return state;
-  throw procedure.refusal(
-    'its files are managed by hand; to share them, set the parameters replication_password and replication_user',
-  );
+  if (parameter('replication_password') && replicator !== user) return undefined;
+  return 'its files are managed by hand; to share them, set the parameters replication_password and replication_user';
 }
 
 /**

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
 import {
   type ConfigurationDraft,
@@ -5,7 +6,7 @@ import {
   readStatements,
   setResourceValue,
 } from '@holdfast/formats';
-import { DELETION_PROTECTION, HoldfastError, resourceValues } from '@holdfast/model';
+import { type ClusterInformation, DELETION_PROTECTION, HoldfastError, resourceValues } from '@holdfast/model';
 import type { HostSurvey } from '@holdfast/replication';
 import { type CommitOptions, editConfiguration } from '../configuration/edit-configuration.ts';
 import { refuseAddressConflict, restrictToNodes } from '../example/place-in-cluster.ts';
@@ -13,7 +14,11 @@ import { nodesOf } from '../status/resource-state.ts';
 import { type CreationPlan, planCreation } from './creation-plan.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import { type DatabaseState, readCluster } from './database-state.ts';
-import { generatePassword, nodesIn, problemsIn, runOnNodes } from './setup-steps.ts';
+import { parametersOf, postgresResources, readDatabases } from './read-databases.ts';
+import { recordIn } from './record-edits.ts';
+import { generatePassword, nodesIn, problemsIn, runOnNodes, type StepParameters } from './setup-steps.ts';
+
+const USUAL_PORT = 5432;
 
 export interface CreationOptions {
   readonly address: string;
@@ -22,6 +27,8 @@ export interface CreationOptions {
   /** The addresses from which clients may log in, as pg_hba.conf writes them. @default the nodes' subnets */
   readonly clients: readonly string[] | undefined;
   readonly directory: string | undefined;
+  /** @default 5432, or the next port that no database of the cluster has */
+  readonly port: number | undefined;
   /** The replication mode. The cluster requires it with fewer than three nodes. */
   readonly synchronous: string | undefined;
   /** The node whose server is kept. */
@@ -48,9 +55,12 @@ export async function createDatabase(
   const unknown = nodes.find((each) => !members.includes(each));
   if (unknown !== undefined) throw procedure.refusal(`${unknown} is not a node that can run resources`);
   if (parameter('replication_password') === undefined) {
+    if (recordIn(information.configuration, id)?.unfinished !== undefined)
+      throw procedure.refusal(`the removal of ${id} is not finished: run holdfast db remove ${id}`);
     if (status.resources.some((each) => each.id === id))
       throw procedure.refusal(`the resource ${id} exists, and was not made by this command`);
-    await configure(procedure, { ...options, nodes }, status, members);
+    const place = placeBeside(procedure, information, { ...options, nodes });
+    await configure(procedure, { ...options, nodes, place }, status, members);
   } else {
     const differences = {
       '--address': parameter('ip', `${id}-address`) !== options.address,
@@ -74,31 +84,57 @@ export async function createDatabase(
   });
 }
 
+/** Returns the arguments of a survey that keep a further database out of the way of those on its nodes. */
+function placeBeside(
+  procedure: DatabaseProcedure,
+  information: ClusterInformation,
+  { nodes, directory, port, adopted }: CreationOptions & { readonly nodes: readonly string[] },
+): StepParameters {
+  const others = postgresResources(information.configuration).filter(
+    (id) => nodesIn(parametersOf(information, id)('hosts'))?.some((each) => nodes.includes(each)) ?? true,
+  );
+  const owner =
+    directory &&
+    others.find((id) => resolve(parametersOf(information, id)('pgdata') ?? '/') === resolve(directory));
+  if (owner)
+    throw procedure.refusal(`${directory} is the data directory of ${owner}: choose another --directory`);
+  if (others.length > 0 && adopted !== undefined && !directory)
+    throw procedure.refusal(
+      `the nodes run ${others.join(', ')}: name the data directory to adopt with --directory`,
+    );
+  const taken = readDatabases(information, Date.now())
+    .filter(({ id }) => others.includes(id))
+    .flatMap(({ copies }) => copies.map(({ address = '' }) => Number(address.split(':').at(-1))));
+  // A database that is stopped reports no port, and most likely has one of the first.
+  const free = Math.max(USUAL_PORT + others.length, ...taken.map((each) => each + 1));
+  return {
+    port: String(port ?? free),
+    ...(directory ? { pgdata: directory } : others.length > 0 && { name: procedure.id }),
+  };
+}
+
 async function configure(
   procedure: DatabaseProcedure,
-  options: CreationOptions & { readonly nodes: readonly string[] },
+  options: CreationOptions & { readonly nodes: readonly string[]; readonly place: StepParameters },
   status: StatusReport,
   members: readonly string[],
 ): Promise<void> {
   const { client, id, log } = procedure;
-  const { nodes, directory, commit } = options;
+  const { nodes, place, commit } = options;
   if (nodes.length < 2) throw procedure.refusal('a replicated database needs at least two nodes');
   const idle = status.nodes.find(
     (each) => nodes.includes(each.name) && (each.state !== 'online' || each.standby || each.maintenance),
   );
   if (idle) throw procedure.refusal(`${idle.name} is not online, or is in standby or maintenance`);
   log(`checking ${nodes.join(', ')}`);
-  const surveys = await runOnNodes<HostSurvey>(
-    procedure,
-    nodes,
-    'survey',
-    directory ? { pgdata: directory } : {},
-  );
+  const surveys = await runOnNodes<HostSurvey>(procedure, nodes, 'survey', place);
   const hosts = new Map(
     surveys.flatMap((each) => (each.problem === undefined ? [[each.node, each.value] as const] : [])),
   );
   const plan = problemsIn(surveys) ?? planCreation(hosts, options.adopted);
   if (typeof plan === 'string') throw procedure.refusal(plan);
+  if (options.port !== undefined && String(options.port) !== plan.port)
+    throw procedure.refusal(`the configuration of ${plan.directory} sets the port ${plan.port}`);
   const edit = editFor(id, plan, options, status, members);
   const { warnings } = await editConfiguration(client, edit, { dryRun: true });
   for (const each of [...plan.warnings, ...warnings]) commit.warn?.(each);
@@ -107,6 +143,7 @@ async function configure(
   if (commit.dryRun) return;
   const parameters = {
     pgdata: plan.directory,
+    port: plan.port,
     source: plan.source,
     adopts: String(options.adopted !== undefined),
   };

@@ -5,6 +5,7 @@ export interface CreationPlan {
   /** The node whose data the others copy. */
   readonly source: string;
   readonly directory: string;
+  readonly port: string;
   /** What will be done on each node. */
   readonly steps: readonly string[];
   readonly warnings: readonly string[];
@@ -40,6 +41,7 @@ export function planCreation(
   return {
     source,
     directory: first.directory,
+    port: first.port,
     steps: all.map(([node, host]) => `${node}: ${stepOn(host, node, source, adopted !== undefined)}`),
     warnings: adopted === undefined ? [] : all.flatMap(([node, { own }]) => ownLines(node, own, first.own)),
     settings: formatSharedSettings(settings.filter((each) => !isEverywhere(each))),
@@ -75,11 +77,11 @@ function hostProblem(
   if (node === source && host.isReplica) return `${place} holds a replica, not a primary`;
   if (adopted === undefined)
     return host.data === 'database'
-      ? `${place} holds data: keep it with --adopt ${node}, or move it away`
+      ? `${place} holds data: ${host.isReplica ? 'adopt its primary with --adopt' : `keep it with --adopt ${node}`}, or choose another --directory`
       : undefined;
   if (node === source) return host.data === 'empty' ? `${place} holds no database to adopt` : undefined;
   if (host.data !== 'database' || (host.system === first.system && host.isReplica)) return undefined;
-  return `${place} holds data that is no replica of ${source}: move it away`;
+  return `${place} holds data that is no replica of ${source}: leave that node out with --nodes`;
 }
 
 function stepOn(

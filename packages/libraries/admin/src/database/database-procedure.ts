@@ -14,6 +14,8 @@ const PRECONDITION_TIMEOUT_MS = 12_000;
 /** How long constraints can outlive a killed command, not counting `MARGIN_MS`. Milliseconds. */
 const MAX_HOLD_MS = 300_000;
 const MARGIN_MS = 30_000;
+/** How long a placement of `keep` outlives a killed command, and how often it is renewed. Milliseconds. */
+const LEASE = { lifetimeMs: 30_000, renewalMs: 8000 };
 
 /** A condition on the database. Returns a description of the unmet part, or undefined if it holds. */
 export type Check = (state: DatabaseState) => string | undefined | Promise<string | undefined>;
@@ -41,6 +43,7 @@ export class DatabaseProcedure {
   /** Returns the constraints to leave in place if the command exits during the current step. */
   remainder: ((state: DatabaseState) => LingeringConstraints | undefined) | undefined;
   readonly #options: ProcedureOptions;
+  #lease: { readonly placement: Placement; readonly dueMs: number } | undefined;
   readonly #cleanUps: (() => Promise<unknown>)[] = [];
 
   constructor(client: ControlClient, options: ProcedureOptions) {
@@ -64,6 +67,27 @@ export class DatabaseProcedure {
     );
     if (state === undefined) throw this.refusal(missing);
     return state;
+  }
+
+  /** Waits until the constraints of a killed command have expired, and the cluster has had time to promote again. */
+  async awaitTurn(): Promise<void> {
+    const heldUntil = (now: DatabaseState) => this.hold.heldByOtherUntil(now.information.configuration);
+    const until = await heldUntil(await this.read());
+    if (until === undefined) return;
+    this.log(
+      `waiting for the constraints of another db command, which expire at ${until} unless it is running`,
+    );
+    await this.#poll(LEASE.lifetimeMs + LEASE.renewalMs, heldUntil);
+    await this.#poll(LEASE.lifetimeMs, async (now) => ((await heldUntil(now)) ? undefined : now.obstacle));
+  }
+
+  /**
+   * Applies a placement for work of any length, or with undefined ends it. The waits of this procedure renew it, so it
+   * expires soon after the command has been killed.
+   */
+  async keep(placement: Placement | undefined): Promise<void> {
+    this.#lease = placement && { placement, dueMs: performance.now() + LEASE.renewalMs };
+    await (placement ? this.hold.set(placement, LEASE.lifetimeMs) : this.hold.release());
   }
 
   /** Logs what a change costs the database. @throws HoldfastError CONSENT_REQUIRED unless the user has accepted it */
@@ -118,11 +142,11 @@ export class DatabaseProcedure {
     // Errors are ignored, so that an unresponsive node cannot prevent the removal of the constraints.
     await Promise.allSettled(this.#cleanUps.map((cleanUp) => cleanUp()));
     const { remainder } = this;
-    const state = remainder && (await this.#read().catch(() => undefined));
+    const state = remainder && (await this.read().catch(() => undefined));
     await this.hold.close(state && remainder(state));
   }
 
-  async #read(): Promise<DatabaseState> {
+  async read(): Promise<DatabaseState> {
     const { information, status } = await readCluster(this.client);
     return new DatabaseState(this.id, information, status);
   }
@@ -132,7 +156,8 @@ export class DatabaseProcedure {
     for (let progressMs = performance.now() + PROGRESS_MS; ; await sleep(POLL_MS)) {
       let missing: string | undefined;
       try {
-        const state = await this.#read();
+        if (this.#lease && performance.now() >= this.#lease.dueMs) await this.keep(this.#lease.placement);
+        const state = await this.read();
         missing = await check(state);
         if (missing === undefined) return { state, missing: '' };
       } catch (error) {

@@ -5,7 +5,8 @@ import { noLeaderError } from '@holdfast/protocol';
 import { type CopyReport, catchUpProblem, type ReplicationRecord } from '@holdfast/replication';
 import { awaitReports } from '../configuration/change-preview.ts';
 import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
-import { readDatabases, valueIn } from './read-databases.ts';
+import { parametersOf, readDatabases, valueIn } from './read-databases.ts';
+import { nodesIn } from './setup-steps.ts';
 
 /** One replicated database at one moment, as its agents and the policy engine see it. */
 export class DatabaseState {
@@ -39,6 +40,15 @@ export class DatabaseState {
   /** The nodes that run an instance other than the primary. */
   get replicas(): string[] {
     return this.nodes.filter((node) => node !== this.record?.primary);
+  }
+
+  /** The nodes that are meant to run an instance, as far as that is known, sorted. */
+  get hosts(): string[] {
+    const configured = nodesIn(parametersOf(this.information, this.id)('hosts')) ?? [];
+    const members = configured.filter((node) => this.status.nodes.some(({ name }) => name === node));
+    const { primary = [], acknowledgement } = this.record ?? {};
+    const recorded = configured.length > 0 ? [] : [primary, acknowledgement?.among ?? []].flat();
+    return [...new Set([...members, ...recorded, ...this.nodes])].sort();
   }
 
   /** The virtual IP that `db create` has added, unless it has been renamed. */

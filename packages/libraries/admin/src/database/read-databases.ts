@@ -3,12 +3,18 @@ import { assessDatabase, unmonitoredNodes } from '@holdfast/health';
 import {
   type AttributeBlock,
   type ClusterInformation,
+  type Configuration,
   primitivesOf,
   privateAttribute,
   replicationRecordName,
   resourceValues,
 } from '@holdfast/model';
-import type { CopyReport, ReplicaSetState, ReplicationRecord } from '@holdfast/replication';
+import {
+  type CopyReport,
+  inspectableDatabases,
+  type ReplicaSetState,
+  type ReplicationRecord,
+} from '@holdfast/replication';
 import { reportsOf } from '../status/resource-state.ts';
 
 /** A replicated database as its agents describe it. */
@@ -88,6 +94,13 @@ export function parametersOf(
   id: string,
 ): (name: string) => string | undefined {
   return (name) => resourceValues(configuration, 'params')(id, name);
+}
+
+/** Returns the IDs of the resources of `ocf:holdfast:postgres`. */
+export function postgresResources(configuration: Configuration): string[] {
+  return inspectableDatabases(configuration).flatMap(({ id, agent }) =>
+    agent.type === 'postgres' ? id : [],
+  );
 }
 
 export function isOnline({ status }: ClusterInformation, node: string): boolean {

@@ -27,6 +27,43 @@ export function runOnNodes<T>(
   );
 }
 
+/** Runs a step on one node, and returns its result. @throws the error that `fail` makes of the problem */
+export async function runOnNode<T>(
+  procedure: DatabaseProcedure,
+  {
+    node,
+    step,
+    parameters = {},
+  }: { readonly node: string; readonly step: string; readonly parameters?: StepParameters },
+  fail: (problem: string) => Error,
+): Promise<T> {
+  const [outcome] = await runOnNodes<T>(procedure, [node], step, parameters);
+  if (outcome && outcome.problem === undefined) return outcome.value;
+  throw fail(`${node}: ${outcome?.problem}`);
+}
+
+/** Runs a step whose failure on any of the nodes refuses the command, and returns the results. @throws HoldfastError DATABASE_NOT_READY */
+export async function checkNodes<T>(
+  procedure: DatabaseProcedure,
+  nodes: readonly string[],
+  step: string,
+  parameters: StepParameters = {},
+): Promise<Map<string, T>> {
+  const outcomes = await runOnNodes<T>(procedure, nodes, step, parameters);
+  const problem = problemsIn(outcomes);
+  if (problem !== undefined) throw procedure.refusal(`${problem}${await versionNote(procedure.client)}`);
+  return new Map(
+    outcomes.flatMap((each) => (each.problem === undefined ? [[each.node, each.value] as const] : [])),
+  );
+}
+
+/** An agent of an earlier release does not know the newer steps. */
+async function versionNote(client: ControlClient): Promise<string> {
+  const { machines = [] } = (await client.machines([]).catch(() => undefined)) ?? {};
+  const isMixed = new Set(machines.map(({ version }) => version)).size > 1;
+  return isMixed ? '; the nodes run different versions of Holdfast, so finish that upgrade first' : '';
+}
+
 /** Describes the failures, each with the nodes that have it. Returns undefined if there are none. */
 export function problemsIn(outcomes: readonly StepOutcome<unknown>[]): string | undefined {
   const groups = Map.groupBy(outcomes, ({ problem }) => problem);
@@ -68,11 +105,10 @@ export async function handOutLogin(
   { step, database = '' }: { readonly step: 'login' | 'next-login'; readonly database?: string },
   show: (credentials: Credentials) => void,
 ): Promise<Credentials | undefined> {
-  const onPrimary = async <T>(name: string, parameters: StepParameters): Promise<T> => {
-    const [outcome] = await runOnNodes<T>(procedure, [state.primary ?? ''], name, parameters);
-    if (outcome && outcome.problem === undefined) return outcome.value;
-    throw procedure.failure('setting the password of the application', outcome?.problem ?? '');
-  };
+  const onPrimary = <T>(name: string, parameters: StepParameters) =>
+    runOnNode<T>(procedure, { node: state.primary ?? '', step: name, parameters }, (problem) =>
+      procedure.failure('setting the password of the application', problem),
+    );
   const password = generatePassword();
   const found = await onPrimary<ApplicationLogin | null>(step, { database, password });
   if (!found) return undefined;

@@ -19,6 +19,8 @@ export interface Placement {
   readonly nodes?: readonly string[];
   /** The only node that may be promoted. */
   readonly onlyPrimary?: string;
+  /** Whether no node may be promoted. */
+  readonly noPrimary?: true;
   /** The node to promote, as long as the agent there reports a positive promotion score. */
   readonly preferredPrimary?: string;
 }
@@ -125,7 +127,7 @@ export class TemporaryConstraints {
 
   #write(
     draft: ConfigurationDraft,
-    { nodes, onlyPrimary, preferredPrimary }: Placement,
+    { nodes, onlyPrimary, noPrimary, preferredPrimary }: Placement,
     until: string,
   ): void {
     const ids = constraintIds(this.#clone);
@@ -148,6 +150,7 @@ export class TemporaryConstraints {
     });
     if (nodes) put(nodesId, undefined, '-INFINITY', nodes.map(isNot));
     if (onlyPrimary !== undefined) put(onlyId, 'Promoted', '-INFINITY', [isNot(onlyPrimary)]);
+    if (noPrimary) put(onlyId, 'Promoted', '-INFINITY', []);
     if (preferredPrimary !== undefined)
       put(preferredId, 'Promoted', PREFERENCE, [
         { attribute: '#uname', operation: 'eq', value: preferredPrimary, type: 'string' },

@@ -1,7 +1,15 @@
-import { DatabaseProcedure, readCluster, readDatabases, reportsOf, requireKnownNode } from '@holdfast/admin';
+import {
+  DatabaseProcedure,
+  postgresResources,
+  readCluster,
+  readDatabases,
+  reportsOf,
+  requireKnownNode,
+} from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import type { CostKind } from '@holdfast/replication';
 import { Args, Flags } from '@oclif/core';
+import { confirm, isTerminal } from './confirmation.ts';
 import { durationFlagOr } from './duration-flag.ts';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
 import { exitFor, orInterrupted } from './interruption.ts';
@@ -21,8 +29,27 @@ export function databaseFlags(wait: string) {
   };
 }
 
+/** The flag of a command that asks before it stops a database for good, or gives up data. */
+export const YES_FLAG = Flags.boolean({
+  description: 'Do not ask for confirmation; required without a terminal',
+  default: false,
+});
+
 /** A command that acts on a database of `ocf:holdfast:postgres`, `ocf:holdfast:mariadb` or `ocf:holdfast:mysql`. */
 export abstract class DatabaseCommand extends HoldfastCommand {
+  /** Prints the steps of a procedure. Returns false after a dry run. */
+  protected announce(steps: readonly string[], flags: { readonly 'dry-run': boolean }): boolean {
+    this.printLines(...steps.map((step, index) => `${index + 1}. ${step}`));
+    if (flags['dry-run']) this.printLines('nothing was done');
+    return !flags['dry-run'];
+  }
+
+  /** Asks at the terminal, unless `--yes` is given. @throws HoldfastError NOT_CONFIRMED */
+  protected async requireYes(flags: { readonly yes: boolean }, problem: string): Promise<void> {
+    if (!flags.yes && !(isTerminal() && (await confirm('Continue?'))))
+      throw new HoldfastError('NOT_CONFIRMED', { problem });
+  }
+
   /** Runs `work`, then removes the temporary constraints that it set, even after a failure or a signal. */
   protected async withDatabase(
     flags: ConnectionFlags & { readonly wait: number; readonly accept?: readonly CostKind[] | undefined },
@@ -30,7 +57,13 @@ export abstract class DatabaseCommand extends HoldfastCommand {
       name,
       id,
       node,
-    }: { readonly name: string; readonly id: string | undefined; readonly node?: string | undefined },
+      isPostgresOnly = false,
+    }: {
+      readonly name: string;
+      readonly id: string | undefined;
+      readonly node?: string | undefined;
+      readonly isPostgresOnly?: boolean;
+    },
     work: (procedure: DatabaseProcedure) => Promise<void>,
   ): Promise<void> {
     const path = this.fileOf(flags);
@@ -39,8 +72,10 @@ export abstract class DatabaseCommand extends HoldfastCommand {
     const { information, status } = await readCluster(client);
     if (node !== undefined) requireKnownNode(status, node);
     const cloneOf = (primitive: string) => reportsOf(status, primitive)[0]?.parents[0] ?? primitive;
-    const named = readDatabases(information, Date.now()).filter(
-      (each) => id === undefined || id === each.id || id === cloneOf(each.id),
+    const isSupported = (each: string) =>
+      !isPostgresOnly || postgresResources(information.configuration).includes(each);
+    const named = readDatabases(information, Date.now()).filter((each) =>
+      id === undefined ? isSupported(each.id) : id === each.id || id === cloneOf(each.id),
     );
     const [database, ...others] = named.filter(({ record }) => record !== undefined);
     if (others.length > 0) {
@@ -54,6 +89,10 @@ export abstract class DatabaseCommand extends HoldfastCommand {
     }
     if (!database)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'replicated database', id: id ?? 'resource' });
+    if (!isSupported(database.id)) {
+      const problem = 'this command requires an ocf:holdfast:postgres resource';
+      throw new HoldfastError('DATABASE_NOT_READY', { operation: name, id: database.id, problem });
+    }
     const procedure = new DatabaseProcedure(client, {
       name,
       id: database.id,

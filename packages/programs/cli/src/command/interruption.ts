@@ -15,6 +15,6 @@ export async function orInterrupted(task: () => Promise<void>): Promise<Signal |
 }
 
 /** Exits with the status that a shell gives a process killed by this signal. */
-export function exitFor(signal: Signal): never {
+export function exitFor(signal: NodeJS.Signals): never {
   process.exit(128 + constants.signals[signal]);
 }

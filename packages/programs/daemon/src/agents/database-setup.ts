@@ -32,6 +32,9 @@ export function readSetupRequest(body: unknown): DatabaseSetupRequest {
   };
 }
 
+/** The steps that run before a resource is configured, or after its deletion. The others need a running instance. */
+const UNCONFIGURED_STEPS = ['prepare', 'release'];
+
 const { lenient, optional, string, where } = codec;
 const output = optional(string(0, Infinity));
 
@@ -88,7 +91,7 @@ export class DatabaseSetup {
           attributes: { ...attributes, ...parameters, step: reading },
         })
       : await cluster.changeResource({
-          action: step === 'prepare' ? 'prepare' : 'setup',
+          action: UNCONFIGURED_STEPS.includes(step) ? 'prepare' : 'setup',
           resource: { id: resource, ...agent },
           attributes,
           arguments: { ...parameters, step },

@@ -97,7 +97,7 @@ export const CATALOGUE = {
   DATABASE_NOT_READY: {
     what: '{operation} of {id} refused: {problem}',
     why: 'nothing was changed',
-    action: 'fix the cause and try again; holdfast db status shows the state of a running database',
+    action: 'holdfast db status shows the state of a running database',
     exitCode: EXIT.error,
   },
   DATABASE_NOT_CREATED: {
@@ -110,6 +110,12 @@ export const CATALOGUE = {
     what: '{operation} failed: {problem}',
     why: 'the remaining steps were skipped, and the cluster manages {id} as before',
     action: 'check holdfast db status and holdfast status',
+    exitCode: EXIT.error,
+  },
+  DATABASE_UNFINISHED: {
+    what: '{operation} failed: {problem}',
+    why: 'the earlier steps have taken effect, and no data of {id} was deleted',
+    action: 'remove the cause, and run the same command again',
     exitCode: EXIT.error,
   },
   MIGRATION_FAILED: {

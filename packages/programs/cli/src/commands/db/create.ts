@@ -53,8 +53,15 @@ export class DbCreate extends HoldfastCommand {
       options: ['strict', 'on', 'off'],
     }),
     directory: Flags.string({
-      description: 'Data directory on each node (default: that of the newest package)',
+      description:
+        'Data directory on each node (default: that of the newest package, or one beside it for a further database)',
       helpValue: 'PATH',
+    }),
+    port: Flags.integer({
+      description: 'Port of a new server (default: 5432, or the next that no database of the cluster has)',
+      helpValue: 'PORT',
+      min: 1024,
+      max: 65_535,
     }),
     adopt: Flags.string({
       description: 'Keep the data of the server on this node, which is restarted',
@@ -93,6 +100,7 @@ export class DbCreate extends HoldfastCommand {
       clients,
       nodes: listIn(flags.nodes),
       directory: flags.directory,
+      port: flags.port,
       synchronous: flags.synchronous,
       adopted: adopt,
       commit: { dryRun: flags['dry-run'], warn: (text) => this.logToStderr(`warning: ${text}`) },

@@ -17,8 +17,7 @@ export class DbRestart extends DatabaseCommand {
     let steps: RestartStep[] = [];
     await this.withDatabase(flags, { name: 'the restart', id: args.id }, async (procedure) => {
       steps = await planRestart(procedure);
-      this.printLines(...steps.map((step, index) => `${index + 1}. ${describeStep(step)}`));
-      if (flags['dry-run']) return this.printLines('nothing was done');
+      if (!this.announce(steps.map(describeStep), flags)) return;
       const primary = await runRollingRestart(procedure, steps);
       this.printLines(`restarted ${procedure.id}; ${primary} is the primary`);
     });
