@@ -51,6 +51,7 @@ import {
   replicationError,
   requireRewindPrivileges,
 } from './remote-primary.ts';
+import { followReplacement } from './replaced-data.ts';
 import {
   dropHalfRewound,
   isHalfRewound,
@@ -230,6 +231,8 @@ async function nextStep(
 ): Promise<Step> {
   const { record, node, primary } = view;
   const { pgdata } = context.parameters;
+  const replacement = await followReplacement(context, view);
+  if (replacement) return replacement.wait === undefined ? { kind: 'again' } : waiting(replacement.wait);
   // Only the operator ends this state, by restarting the instance.
   if (view.own?.hasLostCommits) return waiting(LOST_COMMITS);
   finishSetAside(pgdata);
@@ -251,8 +254,8 @@ async function nextStep(
     await view.board.setPromotionScore(undefined);
     return waiting(obstacle, RETRY_MS);
   }
-  if (mayResume && waitedMs < RESUME_MS && (await offerStoppedPrimary(context, view)))
-    return { kind: 'again' };
+  const isAwaited = waitedMs < RESUME_MS || record?.unfinished !== undefined;
+  if (mayResume && isAwaited && (await offerStoppedPrimary(context, view))) return { kind: 'again' };
   clearWaiting(context);
   const wasPrimary = !isStandby(context);
   if (repair || (wasPrimary && record !== undefined && record.primary !== node)) {

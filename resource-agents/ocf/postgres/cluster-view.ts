@@ -7,6 +7,7 @@ import { pendingProgram } from '../../shared/database/replaced-program.ts';
 import { homeOf, identityOf, versionOf } from '../../shared/database/server-programs.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readDuty } from './archive-duty.ts';
+import { backupWarnings } from './backup-schedule.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
@@ -146,7 +147,11 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
   const voiding = voidingSettings(context, facts.recovery ? { ...facts, commits: [] } : facts);
   const paused = facts.paused ? 'WAL replay is paused' : undefined;
   const missing = missingFilesReason(context.parameters.pgdata);
-  const warnings = [...warningsOf(context, facts), ...sharedWarnings(context)];
+  const warnings = [
+    ...warningsOf(context, facts),
+    ...(facts.recovery ? [] : backupWarnings(context, facts)),
+    ...sharedWarnings(context),
+  ];
   const warning = [missing ?? pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)]
     .flat()
     .join('; ');

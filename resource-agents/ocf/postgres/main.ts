@@ -1,6 +1,8 @@
 import { runAgent } from '@holdfast/agent-sdk';
 import { backgroundContext } from '../../shared/processes/background-context.ts';
 import { bringUp, recordFailure } from './bring-up.ts';
+import { COPY_MS } from './data-files.ts';
+import { runJob } from './job-steps.ts';
 import { PARAMETERS } from './parameters.ts';
 import { postgres } from './postgres.ts';
 
@@ -17,6 +19,11 @@ if (action === 'bring-up') {
     await recordFailure(context, error instanceof Error ? error.message : String(error));
     process.exit(1);
   }
+  process.exit(0);
+}
+if (action === 'job') {
+  const environment = { ...process.env, OCF_RESKEY_CRM_meta_timeout: String(COPY_MS) };
+  await runJob(backgroundContext(PARAMETERS, action, environment), need ?? '');
   process.exit(0);
 }
 await runAgent(postgres);

@@ -1,4 +1,5 @@
 import { type AgentContext, parameter } from '@holdfast/agent-sdk';
+import { backgroundContext } from '../../shared/processes/background-context.ts';
 
 /** Parameters of `ocf:holdfast:postgres`. */
 export const PARAMETERS = {
@@ -39,6 +40,19 @@ export const PARAMETERS = {
     longText:
       'A shell command, run as the system user, that restores a backup into the empty directory $PGDATA. If the ' +
       'command fails or restores a different database, pg_basebackup is used. Default: pg_basebackup.',
+    reloadable: true,
+  }),
+  backup_schedule: parameter.string({
+    text: 'Schedule of the backups',
+    longText:
+      'A cron expression, such as "0 2 * * *", in the time zone of the primary’s host. The primary then takes full ' +
+      'backups into the pgBackRest repository of its archive_command. Set it with holdfast db backup. Default: none.',
+    reloadable: true,
+  }),
+  backup_retention: parameter.integer({
+    text: 'Number of full backups to keep',
+    longText: 'pgBackRest expires older backups after a new one. Default: what its own configuration says.',
+    min: 1,
     reloadable: true,
   }),
   on_crash: parameter.select(['switch', 'restart'], {
@@ -135,6 +149,20 @@ export const PARAMETERS = {
 };
 
 export type Context = AgentContext<typeof PARAMETERS>;
+
+/** Returns a context for other data or other programs of the same resource. Undefined unsets a parameter. */
+export function withParameters(
+  { operation, environment }: Context,
+  changes: Partial<Record<'pgdata' | 'bindir' | 'config', string | undefined>>,
+): Context {
+  const changed = Object.entries(changes).map(([name, value]) => [`OCF_RESKEY_${name}`, value]);
+  return backgroundContext(PARAMETERS, operation, { ...environment, ...Object.fromEntries(changed) });
+}
+
+/** Returns an argument of a step of the action `setup`, or of the job that it has begun. */
+export function argumentOf({ environment }: Context, name: string): string {
+  return environment[`OCF_RESKEY_${name}`] ?? '';
+}
 
 /** Returns the cluster name of the local node. */
 export async function ownNode(context: Context): Promise<string> {

@@ -18,12 +18,14 @@ import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { saveParameters } from '../../shared/processes/background-context.ts';
 import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
+import { beginBackupIfDue } from './backup-schedule.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, publishReport, readClusterView, standbyName } from './cluster-view.ts';
 import { readControl, shutdownId } from './data-files.ts';
 import { examineFitnessIfDue } from './fitness.ts';
 import { IdleServer } from './idle-server.ts';
 import { hazardsOf, inspect } from './inspect.ts';
+import { stopJobs } from './jobs.ts';
 import { mayHaveLocalData } from './local-data.ts';
 import { type Context, ownNode, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
@@ -33,6 +35,7 @@ import { recoverySettings } from './recovery-target.ts';
 import { rehearseIfDue } from './rehearsal-facts.ts';
 import { honorReinitRequest } from './reinit.ts';
 import { reloadServer } from './reload-server.ts';
+import { runsReplacedData } from './replaced-data.ts';
 import { ensureReplicationRole } from './roles.ts';
 import { announcePeer, notePeers } from './secure-replication.ts';
 import { becomeStandby, isStandby, readServerStatus, refusalIn, type ServerStatus } from './server-status.ts';
@@ -149,6 +152,7 @@ export const postgres = defineAgent({
 
   async stop(context) {
     const keepsScore = restartsAsPrimary(context);
+    await stopJobs(context);
     await stopBringUp(context);
     await stopPostgres(context);
     await bestEffort(context, async () => {
@@ -230,6 +234,7 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | string>
 
 async function reconcile(context: Context, found: ServerStatus, idle: IdleServer): Promise<void> {
   const view = await readClusterView(context);
+  if (runsReplacedData(context, view, found)) return startBringUp(context);
   // Without a primary, a promotion is waiting for this monitor's report.
   const hasTime = !found.recovery || view.primary !== undefined;
   if (hasTime) await bestEffort(context, () => notePeers(context, view, found));
@@ -248,6 +253,7 @@ async function reconcile(context: Context, found: ServerStatus, idle: IdleServer
     examineFitnessIfDue(context, view, facts),
     facts.recovery && refreshNeverPromoted(context),
   ]);
+  await beginBackupIfDue(context, view, facts, rehearsed);
   if (isExamined) idle.remember(view, facts, rehearsed);
 }
 

@@ -5,7 +5,7 @@ import { mainFile, settingsIn } from './configuration-files.ts';
 import { readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
 
-const TARGETS = ['', '_lsn', '_name', '_time', '_xid'].map((kind) => `recovery_target${kind}`);
+export const TARGETS = ['', '_lsn', '_name', '_time', '_xid'].map((kind) => `recovery_target${kind}`);
 
 /**
  * Returns the settings for a standby that has no upstream yet and can be rewound. They are written to

@@ -17,6 +17,7 @@ import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import { type ClusterView, connectionTo } from './cluster-view.ts';
 import { isMountPoint, pgdataFullReason } from './data-files.ts';
 import { fitnessOf } from './fitness.ts';
+import { jobState } from './jobs.ts';
 import { lastBackup } from './last-backup.ts';
 import { recentLocalData } from './local-data.ts';
 import { outsideStandbys } from './outside-standbys.ts';
@@ -83,7 +84,13 @@ async function costlyFacts(
   const key = JSON.stringify([status.system, bindir, user, sha256(hba).toString('hex')]);
   const peerKey = JSON.stringify([key, hosts, conninfo, view.primary?.node, peersOf(view)]);
   const { archiveCommand, system } = status;
-  const backups = { path: `${path}-backup`, key: sha256(archiveCommand).toString('hex'), isUrgent };
+  const backupKey = [
+    archiveCommand,
+    system,
+    context.parameters.backup_schedule,
+    jobState(context, 'backup')?.atMs,
+  ].join();
+  const backups = { path: `${path}-backup`, key: sha256(backupKey).toString('hex'), isUrgent };
   const [backup, local, peers, localData] = await Promise.all([
     status.recovery || archiveCommand === ''
       ? {}

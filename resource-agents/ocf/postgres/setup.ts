@@ -16,9 +16,11 @@ import { finishSetAside, setAside, setAsideProblem } from '../../shared/database
 import { backgroundContext } from '../../shared/processes/background-context.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { adminLogin } from './admin-login.ts';
+import { prepareRepository, surveyBackups } from './backups.ts';
 import { connectionTo, readClusterView } from './cluster-view.ts';
 import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { readControl } from './data-files.ts';
+import { beginJob, cancelJob, readJob } from './job-steps.ts';
 import { presentLocalData } from './local-data.ts';
 import { isUnknownToDebian, isUnused, startFile, takeFromSystemd } from './packaged-cluster.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
@@ -26,6 +28,7 @@ import { pendingRestartOf } from './pending-restart.ts';
 import { release } from './release.ts';
 import { unloadedProblem } from './reload-server.ts';
 import { replicationError } from './remote-primary.ts';
+import { checkRestore } from './restore.ts';
 import { confirmLogin, createApplication, nextLogin } from './roles.ts';
 import { replaceServerFile } from './server-file.ts';
 import { isReady, isStandby, readServerStatus } from './server-status.ts';
@@ -58,6 +61,12 @@ const STEPS: Readonly<Record<string, Step>> = {
   'check-release': async (context) => void (await identityOf(context)),
   release: (context, argument) => release(context, argument('shutdown')),
   'admin-login': adminLogin,
+  'check-backups': surveyBackups,
+  'prepare-repository': prepareRepository,
+  'check-restore': checkRestore,
+  'begin-job': beginJob,
+  job: readJob,
+  'cancel-job': cancelJob,
   check: async (context) => refuse(await sharedProblem(context)),
   'check-settings': async (context) => refuse(await checkSettings(context)),
   verify: (context, argument) => verify(context, argument('reloads') === 'true'),

@@ -56,6 +56,7 @@ export { statementText } from './configuration/statement-text.ts';
 export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
+export { planBackups, presentBackups, setUpBackups, takeBackup } from './database/backups.ts';
 export { acceptance } from './database/change-costs.ts';
 export {
   changeShared,
@@ -87,6 +88,12 @@ export {
   unfinishedRemovals,
 } from './database/remove-database.ts';
 export { reinitReplica } from './database/restart-instance.ts';
+export {
+  applyRestore,
+  finishRestore,
+  prepareRestore,
+  type RestoreTarget,
+} from './database/restore-database.ts';
 export {
   describeStep,
   planRestart,

@@ -27,6 +27,9 @@ export const READING_SETUP_STEPS = [
   'pending',
   'local-data',
   'check-release',
+  'check-backups',
+  'check-restore',
+  'job',
 ] as const;
 
 /**

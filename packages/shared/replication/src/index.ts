@@ -5,6 +5,7 @@ export { catchUpProblem } from './catch-up.ts';
 export * from './checkpoint-request.ts';
 export * from './current-costs.ts';
 export * from './data-position.ts';
+export * from './database-jobs.ts';
 export * from './drbd/drbd-fencing.ts';
 export * from './drbd/drbd-output.ts';
 export * from './drbd/drbd-resources.ts';

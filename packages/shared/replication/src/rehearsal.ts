@@ -1,3 +1,4 @@
+import { formatAge } from '@holdfast/model';
 import { runsReplacedProgram } from './fitness.ts';
 import { dataLeftBehind } from './local-data.ts';
 import type { CopyReport, Obstacle } from './replica-report.ts';
@@ -16,7 +17,6 @@ export interface Rehearsal {
   toRebuild(node: string): NodeObstacle[];
 }
 
-const DAY_MS = 86_400_000;
 const MEGABYTE = 1_000_000;
 const CONSEQUENCES: Readonly<Record<Obstacle['prevents'], string>> = {
   commits: 'commits do not complete',
@@ -127,9 +127,9 @@ export function replicaWarnings(report: CopyReport, reports: readonly CopyReport
 
 function backupWarnings({ atMs, lastBackupAtMs, backupDueAtMs }: CopyReport): string[] {
   if (backupDueAtMs === undefined || atMs < backupDueAtMs) return [];
-  if (lastBackupAtMs === undefined) return ['pgBackRest has no backup of this database: take one'];
-  const days = Math.floor((atMs - lastBackupAtMs) / DAY_MS);
-  return [`the last backup is ${days} days old: check the job that takes the backups`];
+  if (lastBackupAtMs === undefined)
+    return ['pgBackRest has no backup of this database: run holdfast db backup'];
+  return [`the last backup is ${formatAge(atMs - lastBackupAtMs)} old: check the job that takes the backups`];
 }
 
 /** Describes an obstacle together with its consequence. */

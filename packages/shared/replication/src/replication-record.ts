@@ -18,6 +18,16 @@ export interface PromotionNote {
   readonly keptIn?: string;
 }
 
+/** The data of a database as it was before a restore. */
+export interface SupersededData {
+  /** The stream of its positions. */
+  readonly stream: string;
+  /** Its newest branch. Absent if the restored data has another stream, so that all branches are given up. */
+  readonly lastBranch?: number;
+  /** Identifies an interrupted restore, so that its repetition does not give up the commits since then. */
+  readonly request: string;
+}
+
 /** The authoritative state of a replicated database. It is committed to the log before the database relies on it. */
 export interface ReplicationRecord {
   /** Incremented on each write, so that a rollback of the record can be detected. */
@@ -42,6 +52,8 @@ export interface ReplicationRecord {
   readonly hasLocalData?: true;
   /** Nodes whose replicas the primary last saw within the failover lag limit. Cleared by a promotion. */
   readonly withinLagLimit?: readonly string[];
+  /** The data that the last restore has given up. An instance that has such data moves it aside. */
+  readonly superseded?: SupersededData;
   /** What a `db` command needs to complete or undo its work after an interruption. Cleared by the next promotion. */
   readonly unfinished?: string;
   /** The most recent promotions, newest last. */
@@ -66,13 +78,14 @@ export function promotedRecord(
     ...(since ? { since } : {}),
     acknowledgement: PRIMARY_ALONE,
     ...(known === undefined ? {} : { hasHadReplica: known || hasMoved }),
+    ...(before?.superseded && { superseded: before.superseded }),
     promotions: [...(before?.promotions ?? []), { term, ...note }].slice(-PROMOTIONS_KEPT),
   };
 }
 
 /** Encodes a record as a string without quotes or other shell, XML or XPath metacharacters. */
 export function replicationRecordToText(record: ReplicationRecord): string {
-  const { revision, term, primary, since, acknowledgement, promotions } = record;
+  const { revision, term, primary, since, acknowledgement, promotions, superseded } = record;
   const notes = promotions.map(({ term: number, node, atMs, lost, keptIn }) => [
     `promotion-${number}`,
     [node, atMs, lost ?? '', encodeURIComponent(keptIn?.toWellFormed() ?? '')].join(','),
@@ -89,6 +102,7 @@ export function replicationRecordToText(record: ReplicationRecord): string {
     shutdown: record.shutdown,
     local: record.hasLocalData?.toString(),
     withinLagLimit: record.withinLagLimit?.join(',') || undefined,
+    superseded: superseded && [superseded.stream, superseded.lastBranch ?? '', superseded.request].join(),
     unfinished: record.unfinished,
     ...Object.fromEntries(notes),
   });
@@ -103,6 +117,8 @@ export function replicationRecordFromText(text: string): ReplicationRecord | und
   const [since, alone] = [fields.since, fields.alone].map((each) =>
     each === undefined ? undefined : dataPositionFromText(each),
   );
+  const [, stream, lastBranch, request = ''] = /^(\w+),(\d*),(\w+)$/.exec(fields.superseded ?? '') ?? [];
+  if (fields.superseded && stream === undefined) return undefined;
   const notes = Object.entries(fields).filter(([name]) => name.startsWith('promotion-'));
   const promotions = notes.flatMap(([name, value]) => promotionFromText(name, value));
   if ((fields.since && !since) || (fields.alone && !alone) || promotions.length < notes.length)
@@ -118,6 +134,9 @@ export function replicationRecordFromText(text: string): ReplicationRecord | und
     ...(fields.shutdown === undefined ? {} : { shutdown: fields.shutdown }),
     ...(fields.local === 'true' ? { hasLocalData: true } : {}),
     ...(fields.withinLagLimit ? { withinLagLimit: fields.withinLagLimit.split(',') } : {}),
+    ...(stream
+      ? { superseded: { stream, ...(lastBranch && { lastBranch: Number(lastBranch) }), request } }
+      : {}),
     ...(fields.unfinished ? { unfinished: fields.unfinished } : {}),
     promotions,
   };

@@ -10,7 +10,7 @@ import { type ClusterInformation, DELETION_PROTECTION, HoldfastError, resourceVa
 import type { HostSurvey } from '@holdfast/replication';
 import { type CommitOptions, editConfiguration } from '../configuration/edit-configuration.ts';
 import { refuseAddressConflict, restrictToNodes } from '../example/place-in-cluster.ts';
-import { nodesOf } from '../status/resource-state.ts';
+import { missingPart, troubleIn } from './complete-database.ts';
 import { type CreationPlan, planCreation } from './creation-plan.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import { type DatabaseState, readCluster } from './database-state.ts';
@@ -223,21 +223,4 @@ order ${id}-primary-first inf: ${id}s:promote ${id}-address:start`;
 
 function ruleFor(network: string): string {
   return `host all all ${network} scram-sha-256`;
-}
-
-function troubleIn(state: DatabaseState, nodes: readonly string[]): string | undefined {
-  const [failure] = nodes.flatMap((node) => state.failuresOn(node));
-  return failure && `${failure.operation} failed on ${failure.node}: ${failure.exitReason ?? failure.rcCode}`;
-}
-
-function missingPart(state: DatabaseState, nodes: readonly string[]): string | undefined {
-  const replicas = nodes.filter((node) => node !== state.primary);
-  const problem = replicas.map((node) => state.replicaProblem(node)).find(Boolean);
-  if (problem !== undefined) return troubleIn(state, nodes) ?? problem;
-  const uncounted = replicas.find((node) => !state.isCounted(node));
-  if (uncounted !== undefined) return `commits do not wait for ${uncounted} yet`;
-  const address = `${state.id}-address`;
-  if (nodesOf(state.status, address).join() === state.primary) return undefined;
-  const failure = state.status.failures.find(({ resource }) => resource === address);
-  return `${address} is not running${failure?.exitReason ? `: ${failure.exitReason}` : ''}`;
 }

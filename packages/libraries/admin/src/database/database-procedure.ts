@@ -132,6 +132,11 @@ export class DatabaseProcedure {
     return new HoldfastError('DATABASE_STEP_FAILED', { operation, id: this.id, problem });
   }
 
+  /** Returns the error of a step that follows a change which stays in effect. */
+  unfinished(operation: string, problem: string): HoldfastError {
+    return new HoldfastError('DATABASE_UNFINISHED', { operation, id: this.id, problem });
+  }
+
   /** Registers a cleanup callback that runs on success, failure and interruption. */
   atExit(cleanUp: () => Promise<unknown>): void {
     this.#cleanUps.push(cleanUp);

@@ -133,6 +133,20 @@ export class DatabaseState {
     );
   }
 
+  /** Whether a server is the primary, or is becoming or ceasing to be it, whatever the record says. */
+  get hasWriter(): boolean {
+    const instances = reportsOf(this.status, this.id).flatMap(instancesOf);
+    return (
+      this.reports.some(({ node, role }) => role === 'primary' && this.nodes.includes(node)) ||
+      instances.some(({ role }) => ['Promoted', 'Promoting', 'Demoting'].includes(role))
+    );
+  }
+
+  offlineProblem(node: string): string | undefined {
+    const isOnline = this.status.nodes.some(({ name, state }) => name === node && state === 'online');
+    return isOnline ? undefined : `${node} is not online`;
+  }
+
   /** Returns why a node cannot run resources, or undefined if it can. */
   nodeProblem(node: string): string | undefined {
     const found = this.status.nodes.find(({ name }) => name === node);

@@ -1,10 +1,9 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
-import { type Configuration, type Constraint, HoldfastError, replicationRecordName } from '@holdfast/model';
+import { type Configuration, type Constraint, replicationRecordName } from '@holdfast/model';
 import { decodeKeyValues, encodeKeyValues } from '@holdfast/replication';
 import { editConfiguration, fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { nodesOf } from '../status/resource-state.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
-import type { DatabaseState } from './database-state.ts';
 import { parametersOf } from './read-databases.ts';
 import { putRecord, recordIn } from './record-edits.ts';
 import { checkNodes, problemsIn, runOnNodes } from './setup-steps.ts';
@@ -46,7 +45,7 @@ export async function planRemoval(procedure: DatabaseProcedure): Promise<Removal
     (now) =>
       now.primary === undefined && now.record?.shutdown === undefined
         ? 'it has no primary, and none was shut down cleanly, so no node is known to have all of the data'
-        : offlineProblem(now, now.record?.primary ?? ''),
+        : now.offlineProblem(now.record?.primary ?? ''),
     { needsPrimary: false },
   );
   const { configuration } = state.information;
@@ -60,7 +59,7 @@ export async function planRemoval(procedure: DatabaseProcedure): Promise<Removal
       `other resources depend on it (${[...new Set(dependents)].join(', ')}): delete them or their constraints first`,
     );
   const primary = state.record?.primary ?? '';
-  const nodes = state.hosts.filter((node) => offlineProblem(state, node) === undefined);
+  const nodes = state.hosts.filter((node) => state.offlineProblem(node) === undefined);
   await checkNodes(procedure, nodes, 'check-release');
   const directory = parametersOf(state.information, id)('pgdata');
   const replicas = nodes.filter((node) => node !== primary);
@@ -118,7 +117,7 @@ export async function finishRemoval(procedure: DatabaseProcedure): Promise<Remov
   // A node refuses the step until it has applied the deletion.
   await procedure.step(operation, {
     missing: async (now) => {
-      replicas = replicas.filter((node) => offlineProblem(now, node) === undefined);
+      replicas = replicas.filter((node) => now.offlineProblem(node) === undefined);
       const outcomes = [
         ...(await runOnNodes<string>(procedure, [primary], 'release', { ...parameters, shutdown })),
         ...(await runOnNodes<string>(procedure, replicas, 'release', parameters)),
@@ -127,17 +126,12 @@ export async function finishRemoval(procedure: DatabaseProcedure): Promise<Remov
       if (first && first.problem === undefined) startCommand = first.value;
       const problem = problemsIn(outcomes);
       if (problem !== undefined && ++failures > RELEASE_ATTEMPTS)
-        throw new HoldfastError('DATABASE_UNFINISHED', { operation, id, problem });
+        throw procedure.unfinished(operation, problem);
       return problem;
     },
   });
   await editConfiguration(client, (draft) => draft.delete([replicationRecordName(id)]), { isChecked: false });
   return { node: primary, directory: parameters.pgdata ?? '', startCommand };
-}
-
-function offlineProblem({ status }: DatabaseState, node: string): string | undefined {
-  const isOnline = status.nodes.some(({ name, state }) => name === node && state === 'online');
-  return isOnline ? undefined : `${node} is not online`;
 }
 
 /** Returns the other resources that a constraint ties to one of these. Without it, they could start anywhere. */

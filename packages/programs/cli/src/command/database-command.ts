@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import {
   DatabaseProcedure,
   postgresResources,
@@ -27,6 +28,20 @@ export function databaseFlags(wait: string) {
       default: false,
     }),
   };
+}
+
+/** Defines a flag for an absolute path that needs no quoting in a shell or in a setting of the server. */
+export function plainPathFlag(description: string) {
+  return Flags.custom<string>({
+    description,
+    helpValue: 'PATH',
+    parse: async (text) => {
+      if (/^\/[\w./+@:,=-]+$/.test(text)) return resolve(text);
+      throw new HoldfastError('USAGE', {
+        problem: `"${text}" is not an absolute path without spaces or special characters`,
+      });
+    },
+  })();
 }
 
 /** The flag of a command that asks before it stops a database for good, or gives up data. */

@@ -1,0 +1,58 @@
+/* The PostgreSQL agent does long work in jobs, which a `db` command begins and follows through the action `setup`. */
+
+export type JobName = 'backup' | 'restore';
+
+/** What the step `job` returns. A job has ended once it has a result or a problem. */
+export interface JobState<Result = unknown> {
+  /** Identifies the request. A command that finds another key knows that its job was replaced. */
+  readonly key: string;
+  /** When the state was written, in epoch milliseconds. */
+  readonly atMs: number;
+  /** What the job is doing, for people. */
+  readonly progress?: string;
+  /** How far it has got with that. */
+  readonly detail?: string;
+  readonly result?: Result;
+  readonly problem?: string;
+}
+
+/** A data directory that lies ready beside the present one. It takes its place once the replication record names it. */
+export interface StagedData {
+  /** The record's `shutdown` for this data. */
+  readonly shutdown: string;
+  /** Its position, as `dataPositionToText` writes it. */
+  readonly position: string;
+  readonly system: string;
+  readonly timeline: number;
+}
+
+/** The result of the job `restore`. */
+export interface RestoredData extends StagedData {
+  /** The time of the last commit that the recovery has replayed, if it has replayed one. */
+  readonly lastCommit?: string;
+  /** The number of transaction IDs that the present data has used beyond these. Absent if that is unknown. */
+  readonly laterTransactions?: number;
+}
+
+/** What the step `check-backups` finds. */
+export interface BackupSurvey {
+  /** The server's `archive_command`, whether or not archiving is on. */
+  readonly command: string;
+  /** Whether the repository is prepared for this database, for another one, or for none. */
+  readonly stanza: 'own' | 'other' | 'none';
+  /** The number of this database's backups. */
+  readonly backups: number;
+}
+
+/** Splits an `archive_command` of pgBackRest into the program and the options that select the repository. */
+export function pgbackrestIn(
+  command: string,
+): { readonly program: string; readonly options: string[] } | undefined {
+  const program = /(?:^|\s)(\S*pgbackrest)\s/.exec(command)?.[1];
+  const found = command.matchAll(
+    /--(stanza|repo\d*-path|config(?:-path|-include-path)?)[= ]["']?([^\s"']+)/g,
+  );
+  return program === undefined
+    ? undefined
+    : { program, options: [...found].map(([, name, value]) => `--${name}=${value}`) };
+}

@@ -1,0 +1,69 @@
+import { resolve } from 'node:path';
+import { AgentError } from '@holdfast/agent-sdk';
+import { type BackupSurvey, pgbackrestIn } from '@holdfast/replication';
+import { allGroups, identityOf } from '../../shared/database/server-programs.ts';
+import { scheduleProblem } from './backup-schedule.ts';
+import { COPY_MS, readControl } from './data-files.ts';
+import type { Progress } from './jobs.ts';
+import { argumentOf, type Context } from './parameters.ts';
+import { archiveCommandOf, backupsOf, isStanzaOf, Repository } from './pgbackrest.ts';
+import { localEndpoint, query } from './server-status.ts';
+import { readOrigin } from './staged-data.ts';
+
+/** Looks into the repository of the argument `command`, or else of the server's own. @throws AgentError */
+export async function surveyBackups(context: Context): Promise<BackupSurvey> {
+  const problem = scheduleProblem(context);
+  if (problem !== undefined) throw new AgentError(problem);
+  const command = archiveCommandOf(context);
+  const wanted = argumentOf(context, 'command') || command;
+  if (!pgbackrestIn(wanted)) return { command, stanza: 'none', backups: 0 };
+  const directory = argumentOf(context, 'repository');
+  const identity = { ...(await identityOf(context)), ...(await allGroups(context)) };
+  if (directory && (await context.run('test', ['-d', directory, '-a', '-w', directory], identity)).code !== 0)
+    throw new AgentError(`${directory} is not a directory to which ${context.parameters.user} can write`);
+  const found = await new Repository(context, wanted).stanza();
+  const { system } = await readControl(context);
+  const isOther =
+    found.db?.length && !isStanzaOf(found, readOrigin(context.parameters.pgdata)?.previousSystem ?? '');
+  const stanza = isStanzaOf(found, system) ? 'own' : isOther ? 'other' : 'none';
+  return { command, stanza, backups: backupsOf(found, system).length };
+}
+
+/** Makes the repository take this primary's WAL. It never takes a stanza from an unrelated database. @throws AgentError */
+export async function prepareRepository(context: Context): Promise<void> {
+  const repository = new Repository(context, argumentOf(context, 'command') || undefined);
+  const stanza = await repository.stanza();
+  if (isStanzaOf(stanza, (await readControl(context)).system)) return;
+  const isSuccessor = isStanzaOf(stanza, readOrigin(context.parameters.pgdata)?.previousSystem ?? '');
+  await repository.run(
+    [...serverOptions(context), isSuccessor ? 'stanza-upgrade' : 'stanza-create'],
+    context.remainingMs,
+  );
+}
+
+/** The job `backup`. @throws AgentError */
+export async function takeBackup(context: Context, progress: Progress): Promise<void> {
+  const { backup_retention: retention } = context.parameters;
+  await prepareRepository(context);
+  // pgBackRest refuses a primary whose last checkpoint is on an earlier timeline, as after a promotion.
+  await query(context, 'checkpoint', COPY_MS);
+  progress('pgBackRest is copying the data');
+  const kept = retention === undefined ? [] : [`--repo1-retention-full=${retention}`];
+  await new Repository(context).run([
+    ...serverOptions(context),
+    ...kept,
+    '--type=full',
+    '--start-fast',
+    'backup',
+  ]);
+}
+
+/** Returns the options with which pgBackRest finds the running server. They override its configuration files. */
+export function serverOptions(context: Context): string[] {
+  const { port, socket } = localEndpoint(context);
+  return [
+    `--pg1-path=${resolve(context.parameters.pgdata)}`,
+    `--pg1-port=${port}`,
+    `--pg1-socket-path=${socket}`,
+  ];
+}
