@@ -30,6 +30,7 @@ import {
 import { createReplica } from './create-replica.ts';
 import { holdsForeignFiles, pgdataFullReason, readControl, removeForeignEntries } from './data-files.ts';
 import { replayInIsolation, STOP_TIMEOUT_MS } from './isolated-replay.ts';
+import { isBeingUpgraded } from './jobs.ts';
 import { expectLatePrimary } from './late-primary.ts';
 import {
   type DivergedWal,
@@ -254,7 +255,7 @@ async function nextStep(
     await view.board.setPromotionScore(undefined);
     return waiting(obstacle, RETRY_MS);
   }
-  const isAwaited = waitedMs < RESUME_MS || record?.unfinished !== undefined;
+  const isAwaited = waitedMs < RESUME_MS || record?.unfinished !== undefined || isBeingUpgraded(context);
   if (mayResume && isAwaited && (await offerStoppedPrimary(context, view))) return { kind: 'again' };
   clearWaiting(context);
   const wasPrimary = !isStandby(context);

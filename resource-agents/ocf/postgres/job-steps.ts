@@ -5,10 +5,15 @@ import { isJobName, isRunning, jobState, type Progress, startJob, stopJob, write
 import { argumentOf, type Context } from './parameters.ts';
 import { stageRestore } from './restore.ts';
 import { discardStaging } from './staged-data.ts';
+import { analyze, checkUpgrade, stageUpgrade } from './upgrade.ts';
+import { targetOf } from './upgrade-host.ts';
 
 const JOBS: Readonly<Record<JobName, (context: Context, progress: Progress) => Promise<unknown>>> = {
   backup: takeBackup,
   restore: stageRestore,
+  'upgrade-check': checkUpgrade,
+  upgrade: stageUpgrade,
+  analyze,
 };
 
 /** The body of a job's process. */
@@ -28,7 +33,7 @@ export async function runJob(context: Context, given: string): Promise<void> {
 export async function beginJob(context: Context): Promise<string> {
   const [name, key] = [jobNamed(argumentOf(context, 'job')), argumentOf(context, 'key')];
   const state = jobState(context, name);
-  // A scheduled backup is as good as the one that was requested.
+  // Any backup is as good as the one that was requested.
   if (state && isRunning(state) && (state.key === key || name === 'backup')) return state.key;
   await stopJob(context, name);
   await startJob(context, name, key);
@@ -45,7 +50,7 @@ export async function cancelJob(context: Context): Promise<void> {
   const key = jobState(context, name)?.key;
   if (key !== undefined && key !== argumentOf(context, 'key')) return;
   await stopJob(context, name);
-  await discardStaging(context);
+  await discardStaging(name === 'restore' ? context : targetOf(context));
 }
 
 function jobNamed(name: string): JobName {

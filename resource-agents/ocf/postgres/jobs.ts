@@ -12,10 +12,19 @@ import type { Context } from './parameters.ts';
  */
 
 /** The jobs of one slot exclude each other. */
-const SLOTS: Readonly<Record<JobName, string>> = { backup: 'backup', restore: 'staging' };
+const SLOTS: Readonly<Record<JobName, string>> = {
+  backup: 'backup',
+  restore: 'staging',
+  'upgrade-check': 'staging',
+  upgrade: 'staging',
+  analyze: 'analyze',
+};
+
+/** Longer than a killed command keeps the primary from being promoted again. */
+const RESULT_WAIT_MS = 120_000;
 
 /** Publishes what a job is doing. */
-export type Progress = (progress: string, more?: Pick<JobState, 'detail'>) => void;
+export type Progress = (progress: string, more?: Pick<JobState, 'detail' | 'awaitsShutdown'>) => void;
 
 export function isJobName(name: string): name is JobName {
   return Object.hasOwn(SLOTS, name);
@@ -46,6 +55,12 @@ export function jobState(context: Context, name: JobName): JobState | undefined 
 
 export function isRunning(state: JobState | undefined): boolean {
   return state !== undefined && state.result === undefined && state.problem === undefined;
+}
+
+/** Returns true while an upgrade may be copying the stopped primary, or its command may be about to use the copy. */
+export function isBeingUpgraded(context: Context): boolean {
+  const state = jobState(context, 'upgrade');
+  return state !== undefined && (isRunning(state) || Math.abs(Date.now() - state.atMs) < RESULT_WAIT_MS);
 }
 
 export function writeJobState(context: Context, name: JobName, state: Omit<JobState, 'atMs'>): void {

@@ -76,7 +76,8 @@ function neededPaths(context: Context, settings: ReadonlyMap<string, string>, na
   return /^ssl_\w+_file$/.test(name) ? [path(name)] : [];
 }
 
-function missingLibrary(context: Context, setting: string, list: string): string | undefined {
+/** Returns the first library of a setting's list that the programs of a context lack. */
+export function missingLibrary(context: Context, setting: string, list: string): string | undefined {
   const directory = ['lib', 'lib64', 'lib/postgresql', '../../lib64/pgsql', 'lib64/pgsql']
     .map((each) => join(programDirectory(context), '..', each))
     .find((each) => existsSync(join(each, 'plpgsql.so')));

@@ -40,6 +40,7 @@ import {
   sharedWarnings,
   withSharedLock,
 } from './shared-configuration.ts';
+import { prepareUpgrade, surveyUpgrade, versions } from './upgrade-host.ts';
 
 const OLDEST_SERIES = 13;
 /** Marks a database that `prepare` has made, and its replicas. A repeated command keeps it. */
@@ -64,6 +65,9 @@ const STEPS: Readonly<Record<string, Step>> = {
   'check-backups': surveyBackups,
   'prepare-repository': prepareRepository,
   'check-restore': checkRestore,
+  versions,
+  'check-upgrade': surveyUpgrade,
+  'prepare-upgrade': prepareUpgrade,
   'begin-job': beginJob,
   job: readJob,
   'cancel-job': cancelJob,

@@ -44,10 +44,13 @@ export function stagedDirectory({ parameters }: Context): string {
   return siblingPath(parameters.pgdata, 'holdfast-staged');
 }
 
-/** Returns why no other data can take the place of this instance's. */
-export function stagingProblem({ parameters: { pgdata } }: Context): string | undefined {
-  if (existsSync(pgdata) && isMountPoint(pgdata))
-    return `${pgdata} is a mount point, so no directory can take its place: use a directory inside the mount`;
+/** Returns why no other data in a directory can follow this instance's. */
+export function stagingProblem(
+  { parameters: { pgdata } }: Context,
+  destination = pgdata,
+): string | undefined {
+  if (existsSync(destination) && isMountPoint(destination))
+    return `${destination} is a mount point, so no directory can take its place: use a directory inside the mount`;
   const [location] = tablespaceLocations(pgdata);
   return location && `the database has a tablespace in ${location}, which the command cannot copy`;
 }
@@ -134,11 +137,11 @@ export async function stage(
 }
 
 /** Creates a directory, and any missing parent, for the server's user. */
-export async function makeServerDirectory(context: Context, path: string): Promise<void> {
+export async function makeServerDirectory(context: Context, path: string, mode = 0o700): Promise<void> {
   if (existsSync(path)) return;
-  await makeServerDirectory(context, dirname(path));
+  await makeServerDirectory(context, dirname(path), 0o755);
   const { uid, gid } = await identityOf(context);
-  mkdirSync(path, { mode: 0o700 });
+  mkdirSync(path, { mode });
   if (uid !== undefined) lchownSync(path, uid, gid ?? -1);
 }
 

@@ -107,7 +107,7 @@ export function newestProgram(name: string): string {
 }
 
 /** Returns the binary directories for the data directory's version or, if that is unknown, all, newest first. */
-function versionDirectories(wanted: string | undefined, root: string): string[] {
+export function versionDirectories(wanted: string | undefined, root = '/'): string[] {
   const installed = BINARY_LOCATIONS.flatMap(({ parent, name, part }) =>
     namesIn(join(root, parent)).flatMap((each) => {
       const version = name.exec(each)?.[1];

@@ -71,6 +71,7 @@ export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';
 export { displayedDatabases } from './database/displayed-databases.ts';
 export { type DatabaseLine, describeDatabase, formatDatabase } from './database/format-database-status.ts';
+export { applyUpgrade, finishUpgrade, isUpgradeUnderWay, planUpgrade } from './database/major-upgrade.ts';
 export { poolerInstructions } from './database/pooler-instructions.ts';
 export {
   type DatabaseView,

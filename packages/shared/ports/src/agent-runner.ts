@@ -29,6 +29,8 @@ export const READING_SETUP_STEPS = [
   'check-release',
   'check-backups',
   'check-restore',
+  'check-upgrade',
+  'versions',
   'job',
 ] as const;
 

@@ -1,6 +1,6 @@
 /* The PostgreSQL agent does long work in jobs, which a `db` command begins and follows through the action `setup`. */
 
-export type JobName = 'backup' | 'restore';
+export type JobName = 'backup' | 'restore' | 'upgrade-check' | 'upgrade' | 'analyze';
 
 /** What the step `job` returns. A job has ended once it has a result or a problem. */
 export interface JobState<Result = unknown> {
@@ -12,6 +12,8 @@ export interface JobState<Result = unknown> {
   readonly progress?: string;
   /** How far it has got with that. */
   readonly detail?: string;
+  /** The job goes on once the primary has been shut down. */
+  readonly awaitsShutdown?: true;
   readonly result?: Result;
   readonly problem?: string;
 }
@@ -32,6 +34,39 @@ export interface RestoredData extends StagedData {
   readonly lastCommit?: string;
   /** The number of transaction IDs that the present data has used beyond these. Absent if that is unknown. */
   readonly laterTransactions?: number;
+}
+
+/** What the step `versions` finds on a node. */
+export interface NodeVersions {
+  /** The major version of the data, and the newest one that is installed. */
+  readonly present: string | undefined;
+  readonly newest: string | undefined;
+  /** The full version of the programs for that data. */
+  readonly installed: string | undefined;
+  /** Whether the server runs a program that has been replaced. */
+  readonly isReplaced: boolean;
+}
+
+/** What the step `check-upgrade` finds on a node. */
+export interface UpgradeSurvey {
+  /** The data directory of the new version. */
+  readonly directory: string;
+}
+
+/** The result of the job `upgrade-check`. */
+export interface UpgradeCheck {
+  /** The libraries that the catalogs and the settings name. */
+  readonly libraries: readonly string[];
+  readonly bytes: number;
+  /** The expected duration of one copy of the data, and of the conversion of its catalogs. */
+  readonly copyMs: number;
+  readonly conversionMs: number;
+}
+
+/** The result of the job `upgrade`. */
+export interface UpgradedData extends StagedData {
+  /** The shutdown of the former version's data from which it was made. */
+  readonly sourceShutdown: string;
 }
 
 /** What the step `check-backups` finds. */

@@ -5,6 +5,8 @@ import { runOnNode, runOnNodes, type StepParameters } from './setup-steps.ts';
 
 /** Each look at a job runs the agent. */
 const POLL_MS = 400;
+/** The agent's own limit for a copy of the data. A job that is alive is not given up earlier. */
+const JOB_MS = 48 * 3_600_000;
 
 export interface JobRequest {
   readonly node: string;
@@ -56,6 +58,7 @@ export class DatabaseJob<Result> {
     let state: JobState<Result> | undefined;
     let shown = '';
     await procedure.step(operation, {
+      waitMs: JOB_MS,
       missing: async (now) => {
         if (!now.nodes.includes(node) || now.offlineProblem(node))
           throw fail(now.offlineProblem(node) ?? `${now.id} has stopped on ${node}`);

@@ -92,7 +92,11 @@ export class DatabaseProcedure {
 
   /** Logs what a change costs the database. @throws HoldfastError CONSENT_REQUIRED unless the user has accepted it */
   async requireConsent(state: DatabaseState, change: PlannedChange): Promise<void> {
-    const costs = await costsOfStep(this.client, state, change);
+    this.requireAccepted(await costsOfStep(this.client, state, change));
+  }
+
+  /** Logs costs. @throws HoldfastError CONSENT_REQUIRED unless the user has accepted them */
+  requireAccepted(costs: readonly PlannedCost[]): void {
     for (const line of requireConsent(costs, this.#options.accept ?? [])) this.log(`note: ${line}`);
   }
 
@@ -110,13 +114,19 @@ export class DatabaseProcedure {
    * Waits until the `missing` check passes.
    * @param step.failure returns the reason if the step can no longer succeed
    * @param step.placement applied first; it stays until the next placement, or until the constraints are released
+   * @param step.waitMs replaces the command's timeout
    * @throws HoldfastError DATABASE_STEP_FAILED, TIMEOUT
    */
   async step(
     operation: string,
-    step: { readonly placement?: Placement; readonly missing: Check; readonly failure?: Check },
+    step: {
+      readonly placement?: Placement;
+      readonly missing: Check;
+      readonly failure?: Check;
+      readonly waitMs?: number;
+    },
   ): Promise<DatabaseState> {
-    const { waitMs } = this.#options;
+    const { waitMs = this.#options.waitMs } = step;
     const timeoutMs = step.placement ? Math.min(waitMs, MAX_HOLD_MS) : waitMs;
     if (step.placement) await this.hold.set(step.placement, timeoutMs + MARGIN_MS);
     const { state, missing } = await this.#poll(timeoutMs, async (now) => {
@@ -126,6 +136,11 @@ export class DatabaseProcedure {
     });
     if (state === undefined) throw new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: missing });
     return state;
+  }
+
+  /** Waits for a limited time until a check passes. Returns undefined if it has not. */
+  async attempt(timeoutMs: number, missing: Check): Promise<DatabaseState | undefined> {
+    return (await this.#poll(timeoutMs, missing)).state;
   }
 
   failure(operation: string, problem: string): HoldfastError {

@@ -16,6 +16,9 @@ import { putRecord, recordIn } from './record-edits.ts';
  * other data can be promoted meanwhile, and with `synchronous=strict` the first commit already waits for a replica.
  */
 
+/** Staged data has been started on trial, so its promotion takes seconds. */
+const PROMOTION_MS = 180_000;
+
 /** Demotes the primary. If the command fails or is killed before `switchTo`, the cluster promotes it again. */
 export async function pauseDatabase(procedure: DatabaseProcedure): Promise<void> {
   procedure.log(`stopping the primary; ${procedure.id} is unavailable from now on`);
@@ -72,6 +75,7 @@ export async function promoteStaged(
   const node = before.record?.primary ?? '';
   const wait = (missing: (now: DatabaseState) => string | undefined) =>
     procedure.step('the promotion of the new data', {
+      waitMs: PROMOTION_MS,
       missing: (now) => {
         // After the first promotion, the data is that of an ordinary database, which may fail over.
         if (now.record?.unfinished === undefined && now.primary !== undefined) return undefined;

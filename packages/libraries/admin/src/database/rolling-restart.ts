@@ -70,9 +70,10 @@ export function describeStep(step: RestartStep): string {
 export async function runRollingRestart(
   procedure: DatabaseProcedure,
   steps: readonly RestartStep[],
+  firstPrimary = steps.find(({ kind }) => kind !== 'replica')?.node ?? '',
 ): Promise<string> {
   const nodes = [...new Set(steps.map(({ node }) => node))];
-  let primary = steps.find(({ kind }) => kind !== 'replica')?.node ?? '';
+  let primary = firstPrimary;
   const waitUntilHealthy = (operation: string) =>
     procedure.step(operation, {
       failure: ({ record }) =>

@@ -31,10 +31,11 @@ export function databaseFlags(wait: string) {
 }
 
 /** Defines a flag for an absolute path that needs no quoting in a shell or in a setting of the server. */
-export function plainPathFlag(description: string) {
+export function plainPathFlag(description: string, dependsOn: string[] = []) {
   return Flags.custom<string>({
     description,
     helpValue: 'PATH',
+    dependsOn,
     parse: async (text) => {
       if (/^\/[\w./+@:,=-]+$/.test(text)) return resolve(text);
       throw new HoldfastError('USAGE', {

@@ -35,7 +35,7 @@ export class DbBackup extends DatabaseCommand {
       helpValue: 'COUNT',
       min: 1,
     }),
-    ...databaseFlags('24h'),
+    ...databaseFlags('1h'),
     accept: acceptFlag(),
   };
 

@@ -33,7 +33,7 @@ export class DbRestore extends DatabaseCommand {
       helpValue: 'TIME',
     }),
     directory: plainPathFlag('Stopped data directory or base backup on this node, which is copied'),
-    ...databaseFlags('24h'),
+    ...databaseFlags('1h'),
     yes: YES_FLAG,
   };
 
