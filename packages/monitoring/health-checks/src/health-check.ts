@@ -1,8 +1,12 @@
 import { degradedInstances, instancesOf, isServing, isSteady } from '@holdfast/health';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
-import { type CopyReport as DatabaseReport, isOwnDatabaseAgent } from '@holdfast/replication';
+import {
+  type CopyReport as DatabaseReport,
+  isOwnDatabaseAgent,
+  replicaReadProblem,
+} from '@holdfast/replication';
 import type { HealthCheckQuery, RequiredRole } from './health-check-query.ts';
-import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-response.ts';
+import { type PatroniDocument, patroniDocument } from './patroni-response.ts';
 
 /** Replication state of the local database instance, as reported by its agent. */
 export interface Replication {
@@ -177,8 +181,7 @@ function readProblem({ agent }: ResourceReport, report: DatabaseReport | undefin
   }
   // A database that elects its own primary has no promoted instance.
   if (report.replicaSet && report.role === 'primary') return undefined;
-  if (!isStreaming(report)) return 'is not streaming from a primary';
-  return report.stalled ? 'is not applying the changes that it receives' : undefined;
+  return replicaReadProblem(report);
 }
 
 /** Returns the only promotable resource, for a query that names none, or else an error message. */

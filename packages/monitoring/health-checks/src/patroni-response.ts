@@ -1,5 +1,5 @@
 import type { CopyReport, ResourceReport } from '@holdfast/protocol';
-import type { CopyReport as DatabaseReport } from '@holdfast/replication';
+import { type CopyReport as DatabaseReport, isStreaming } from '@holdfast/replication';
 
 /** The fields of Patroni's `GET /patroni` that the cluster knows, under Patroni's names. */
 export interface PatroniDocument {
@@ -18,12 +18,6 @@ export interface PatroniDocument {
 }
 
 type Instance = Pick<CopyReport, 'role' | 'failed'>;
-
-/** True for a replica that receives changes from a primary. */
-export function isStreaming({ role, upstream, unit, lagMs }: DatabaseReport): boolean {
-  // MySQL and MariaDB name their upstream even while they are disconnected, but then know no delay.
-  return role === 'replica' && upstream !== undefined && (unit !== 'transactions' || lagMs !== undefined);
-}
 
 /** Describes the instance of a database on one node. */
 export function patroniDocument(facts: {

@@ -20,6 +20,7 @@ export {
 } from './local-data.ts';
 export * from './planned-costs.ts';
 export * from './promotion-choice.ts';
+export * from './read-problem.ts';
 export * from './recorded-position.ts';
 export * from './rehearsal.ts';
 export * from './reinit-request.ts';
