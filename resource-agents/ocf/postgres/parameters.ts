@@ -55,6 +55,13 @@ export const PARAMETERS = {
     min: 1,
     reloadable: true,
   }),
+  read_attribute: parameter.string({
+    text: 'Node attribute that marks the servers for readers',
+    longText:
+      'The agent sets this attribute to "replica" on a node that passes the health check /replica, and to "primary" ' +
+      'on that of the primary, so that a location rule can place an address for readers. Default: none.',
+    reloadable: true,
+  }),
   on_crash: parameter.select(['switch', 'restart'], {
     text: 'Action when the primary server crashes',
     longText:

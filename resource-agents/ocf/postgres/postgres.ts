@@ -29,6 +29,7 @@ import { stopJobs } from './jobs.ts';
 import { mayHaveLocalData } from './local-data.ts';
 import { type Context, ownNode, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
+import { publishReadability, withdrawReadability } from './read-attribute.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
 import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
 import { recoverySettings } from './recovery-target.ts';
@@ -94,6 +95,7 @@ export const postgres = defineAgent({
     const idle = isRecurring(context) ? new IdleServer(context) : undefined;
     if (idle?.state) return idle.state;
     const isBringingUp = bringUpProcess(context).find() !== undefined;
+    if (isBringingUp && idle) await bestEffort(context, () => publishReadability(context));
     if (isBringingUp) return 'running';
     if (postmasterPid(pgdata) === undefined) {
       const failure = failureOfBringUp(context);
@@ -121,13 +123,16 @@ export const postgres = defineAgent({
     if (typeof facts === 'string') {
       if (isRecurring(context)) await applyShared(context, false);
       if (isRecurring(context)) await reportUnverified(context, facts);
+      if (isRecurring(context)) await bestEffort(context, () => publishReadability(context));
       return isStandby(context) ? 'running' : 'promoted';
     }
     if (idle) await bestEffort(context, () => reconcile(context, facts, idle));
+    if (idle) await bestEffort(context, () => publishReadability(context));
     return facts.recovery ? 'running' : 'promoted';
   },
 
   async start(context) {
+    await bestEffort(context, () => withdrawReadability(context));
     await honorReinitRequest(context);
     await bestEffort(context, async () => {
       await announcePeer(context, { node: await ownNode(context), peers: await readPeers(context) });

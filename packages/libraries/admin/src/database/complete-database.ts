@@ -17,6 +17,12 @@ export function missingPart(state: DatabaseState, nodes: readonly string[]): str
   const address = `${state.id}-address`;
   if (state.address === undefined || nodesOf(state.status, address).join() === state.primary)
     return undefined;
-  const failure = state.status.failures.find(({ resource }) => resource === address);
+  return stoppedAddress(state, address) ?? `${address} has not followed the primary yet`;
+}
+
+/** Says that a virtual IP is not running, and why. Returns undefined if it is. */
+export function stoppedAddress({ status }: DatabaseState, address: string): string | undefined {
+  if (nodesOf(status, address).length > 0) return undefined;
+  const failure = status.failures.find(({ resource }) => resource === address);
   return `${address} is not running${failure?.exitReason ? `: ${failure.exitReason}` : ''}`;
 }

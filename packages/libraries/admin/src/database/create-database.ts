@@ -10,10 +10,11 @@ import { type ClusterInformation, DELETION_PROTECTION, HoldfastError, resourceVa
 import type { HostSurvey } from '@holdfast/replication';
 import { type CommitOptions, editConfiguration } from '../configuration/edit-configuration.ts';
 import { refuseAddressConflict, restrictToNodes } from '../example/place-in-cluster.ts';
-import { missingPart, troubleIn } from './complete-database.ts';
+import { missingPart, stoppedAddress, troubleIn } from './complete-database.ts';
 import { type CreationPlan, planCreation } from './creation-plan.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import { type DatabaseState, readCluster } from './database-state.ts';
+import { addReadAddress, readAddressId } from './read-address.ts';
 import { parametersOf, postgresResources, readDatabases } from './read-databases.ts';
 import { recordIn } from './record-edits.ts';
 import { generatePassword, nodesIn, problemsIn, runOnNodes, type StepParameters } from './setup-steps.ts';
@@ -22,6 +23,8 @@ const USUAL_PORT = 5432;
 
 export interface CreationOptions {
   readonly address: string;
+  /** The address for readers. It can be added to an existing database. */
+  readonly readAddress: string | undefined;
   /** @default every node that can run resources */
   readonly nodes: readonly string[] | undefined;
   /** The addresses from which clients may log in, as pg_hba.conf writes them. @default the nodes' subnets */
@@ -62,8 +65,11 @@ export async function createDatabase(
     const place = placeBeside(procedure, information, { ...options, nodes });
     await configure(procedure, { ...options, nodes, place }, status, members);
   } else {
+    const readAddress = parameter('ip', readAddressId(id));
     const differences = {
       '--address': parameter('ip', `${id}-address`) !== options.address,
+      '--read-address':
+        options.readAddress !== undefined && (readAddress ?? options.readAddress) !== options.readAddress,
       '--directory': options.directory !== undefined && options.directory !== parameter('pgdata'),
       '--synchronous':
         options.synchronous !== undefined && options.synchronous !== (parameter('synchronous') ?? 'strict'),
@@ -73,6 +79,11 @@ export async function createDatabase(
     const [option] = Object.entries(differences).find(([, differs]) => differs) ?? [];
     if (option !== undefined) throw procedure.refusal(`${id} exists, with another value of ${option}`);
     log(`${id} is configured already`);
+    const address = readAddress === undefined ? options.readAddress : undefined;
+    if (address !== undefined) {
+      log(`adding the address ${address} for readers`);
+      await editConfiguration(client, (draft) => addReadAddress(draft, { id, address }), options.commit);
+    }
   }
   if (options.commit.dryRun) return undefined;
   const { primary } = await procedure.step('the first promotion', {
@@ -80,7 +91,10 @@ export async function createDatabase(
   });
   log(`${primary} is the primary; waiting for the replicas`);
   return procedure.step('building the replicas', {
-    missing: (now) => now.obstacle ?? missingPart(now, nodes),
+    missing: (now) =>
+      now.obstacle ??
+      missingPart(now, nodes) ??
+      (options.readAddress && stoppedAddress(now, readAddressId(id))),
   });
 }
 
@@ -176,6 +190,7 @@ function editFor(
   plan: CreationPlan,
   {
     address,
+    readAddress,
     nodes,
     adopted,
     synchronous,
@@ -218,6 +233,7 @@ order ${id}-primary-first inf: ${id}s:promote ${id}-address:start`;
       setResourceValue(draft, `${id}-address`, 'params', 'ip', address);
       for (const [name, value] of Object.entries(parameters))
         if (value) setResourceValue(draft, id, 'params', name, value);
+      if (readAddress !== undefined) addReadAddress(draft, { id, address: readAddress });
     });
 }
 

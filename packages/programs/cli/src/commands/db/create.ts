@@ -35,6 +35,11 @@ export class DbCreate extends HoldfastCommand {
       helpValue: 'IP',
       required: true,
     }),
+    'read-address': Flags.string({
+      description:
+        'Unused IP address at which clients reach a replica, or the primary if no replica is healthy',
+      helpValue: 'IP',
+    }),
     database: Flags.string({
       description: 'Name of the database and its owner (default: app)',
       helpValue: 'NAME',
@@ -82,11 +87,11 @@ export class DbCreate extends HoldfastCommand {
   }> {
     const { args, flags } = await this.parse(DbCreate);
     const { id } = args;
-    const { address, adopt, database = 'app' } = flags;
+    const { address, 'read-address': readAddress, adopt, database = 'app' } = flags;
     const path = this.fileOf(flags);
     if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: NAME, path });
     const clients = listIn(flags.clients);
-    refuseInvalid({ id, database, address, clients: clients ?? [], directory: flags.directory });
+    refuseInvalid({ id, database, address, readAddress, clients: clients ?? [], directory: flags.directory });
     const log = (line: string) => this.printLines(line);
     const procedure = new DatabaseProcedure(this.client(flags), {
       name: NAME,
@@ -97,6 +102,7 @@ export class DbCreate extends HoldfastCommand {
     });
     const state = await createDatabase(procedure, {
       address,
+      readAddress,
       clients,
       nodes: listIn(flags.nodes),
       directory: flags.directory,
@@ -134,6 +140,7 @@ function refuseInvalid(given: {
   readonly id: string;
   readonly database: string;
   readonly address: string;
+  readonly readAddress: string | undefined;
   readonly clients: readonly string[];
   readonly directory: string | undefined;
 }): void {
@@ -147,6 +154,9 @@ function refuseInvalid(given: {
     (!PLAIN_NAME.test(given.database) || /^(postgres|public|none|template\d)$/.test(given.database)) &&
       `--database: "${given.database}" is reserved, or has more than lowercase letters, digits and underscores`,
     isIP(given.address) === 0 && `--address: "${given.address}" is not an IP address`,
+    given.readAddress !== undefined &&
+      isIP(given.readAddress) === 0 &&
+      `--read-address: "${given.readAddress}" is not an IP address`,
     network !== undefined && `--clients: "${network}" is not a network such as 192.0.2.0/24`,
     given.directory?.startsWith('/') === false && '--directory must be an absolute path',
   ].find((each) => each !== false);
