@@ -20,7 +20,8 @@ const TRANSCRIBED: Readonly<Record<string, readonly string[]>> = {
     'node online',
   ],
   'first-cluster.md': ['cluster init', 'cluster remove', 'configure load', 'configure delete'],
-  'postgresql.md': ['db create', 'db settings', 'db rotate'],
+  'postgresql.md': ['db create', 'db settings', 'db rotate', 'db psql', 'db remove'],
+  'postgresql-backups.md': ['db backup --repository'],
   'databases.md': ['db status', 'db switchover'],
   'drills.md': ['drill service --address 192.0.2.10:80 --dry-run'],
   'runbooks/service-does-not-start.md': [

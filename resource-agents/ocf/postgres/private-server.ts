@@ -16,7 +16,6 @@ import { isReady } from './server-status.ts';
 const POLL_MS = 100;
 const ISOLATION = {
   listen_addresses: '',
-  ssl: 'off',
   primary_conninfo: '',
   synchronous_standby_names: '',
   // The WAL stays marked for the archive, and the real server sends it there.
@@ -28,13 +27,14 @@ const ISOLATION = {
   autovacuum: 'off',
   // A recovery without sessions does not need the limits of the server that wrote the WAL.
   hot_standby: 'off',
-  shared_buffers: '128MB',
-  huge_pages: 'off',
   logging_collector: 'off',
   log_destination: 'stderr',
   log_min_messages: 'warning',
   lc_messages: 'C',
 };
+
+/** The settings of a server that shares the host's memory with the real one, and may lack its certificate. */
+export const MODEST = { shared_buffers: '128MB', huge_pages: 'off', ssl: 'off' };
 
 /** Runs a task with a directory for sockets that only the server's user can enter. */
 export async function withPrivateSockets<Result>(

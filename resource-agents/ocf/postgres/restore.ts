@@ -15,7 +15,7 @@ import type { Progress } from './jobs.ts';
 import { nextTimeline } from './new-timeline.ts';
 import { argumentOf, type Context, withParameters } from './parameters.ts';
 import { backupsOf, Repository } from './pgbackrest.ts';
-import { withPrivateServer } from './private-server.ts';
+import { MODEST, withPrivateServer } from './private-server.ts';
 import { TARGETS } from './recovery-target.ts';
 import { backupBefore, timelineAt } from './restore-target.ts';
 import { query } from './server-status.ts';
@@ -231,7 +231,7 @@ async function recover(
     const file = log.slice(log.lastIndexOf('restored log file')).match(/^restored log file "(\w{24})"/)?.[1];
     if (file !== undefined) progress('replaying the WAL', { detail: file });
   };
-  const settings = { recovery_target_timeline: String(timeline), recovery_min_apply_delay: '0' };
+  const settings = { ...MODEST, recovery_target_timeline: String(timeline), recovery_min_apply_delay: '0' };
   const result = await withPrivateServer(built, { settings, onLog }, async (log) => ({
     log,
     nextTransaction: Number(await query(built, NEXT_TRANSACTION)),

@@ -2,7 +2,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { firstReplicaNote } from '../../shared/database/synchronous-mode.ts';
-import { postmasterPid } from '../../shared/processes/server-processes.ts';
+import { postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
 import { addressOf, type ClusterView, slotsOf } from './cluster-view.ts';
 import { type ControlData, readControl, scanWal, shutdownId } from './data-files.ts';
@@ -123,6 +123,23 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
     synchronous_standby_names: initialStandbyNames(context, promoted, view.reports),
   });
   for (const signal of ['standby.signal', 'recovery.signal']) rmSync(join(pgdata, signal), { force: true });
+  try {
+    await startAsPrimary(context);
+  } catch (error) {
+    // Data that has not left its shutdown has accepted no write, so the command that has staged it can still go back.
+    const now =
+      record?.unfinished && serverProcesses(pgdata).length === 0 && (await cleanShutdownOf(context));
+    if (now && shutdownId(now.control) === record.shutdown)
+      await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1 });
+    throw error;
+  }
+  await board.report({ ...stopped.report, role: 'primary', address: addressOf(context, node) });
+  return true;
+}
+
+/** @throws AgentError if the server exits, or does not answer in time */
+async function startAsPrimary(context: Context): Promise<void> {
+  const { pgdata } = context.parameters;
   const logged = endOfServerLog(logOf(context));
   await startServer(context);
   const lockAtMs = performance.now() + LOCK_MS;
@@ -134,8 +151,6 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
     );
   });
   if (!isUp) throw new AgentError('the server did not start in time');
-  await board.report({ ...stopped.report, role: 'primary', address: addressOf(context, node) });
-  return true;
 }
 
 function waitingFile({ runFolder, instance }: Context): string {

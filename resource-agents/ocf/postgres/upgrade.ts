@@ -21,7 +21,7 @@ import { mainFile } from './configuration-files.ts';
 import { COPY_MS, readControl, shutdownId } from './data-files.ts';
 import type { Progress } from './jobs.ts';
 import { argumentOf, type Context, withParameters } from './parameters.ts';
-import { privateOptions, withPrivateServer, withPrivateSockets } from './private-server.ts';
+import { MODEST, privateOptions, withPrivateServer, withPrivateSockets } from './private-server.ts';
 import { endpointArguments, localEndpoint, query, queryDatabase, SESSION_OPTIONS } from './server-status.ts';
 import { copyAsServer, directoryBytes, inWorkDirectory, makeServerDirectory, stage } from './staged-data.ts';
 import { targetOf } from './upgrade-host.ts';
@@ -152,7 +152,7 @@ async function initialize(context: Context, target: Context, work: string): Prom
 async function pgUpgrade(old: Context, built: Context, mode: readonly string[]): Promise<void> {
   const work = dirname(built.parameters.pgdata);
   const result = await withPrivateSockets(built, async (sockets) => {
-    const more = { archive_mode: 'off', default_transaction_read_only: 'off' };
+    const more = { ...MODEST, archive_mode: 'off', default_transaction_read_only: 'off' };
     const args = [
       ...['--old-bindir', programDirectory(old), '--old-datadir', old.parameters.pgdata],
       ...['--new-bindir', programDirectory(built), '--new-datadir', built.parameters.pgdata],

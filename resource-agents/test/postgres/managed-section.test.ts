@@ -64,3 +64,9 @@ test('a symbolic link is refused', () => {
   symlinkSync(`${path}.target`, path);
   expect(() => section('first').write(['a'])).toThrow('is a symbolic link');
 });
+
+test('a dissolved section leaves the chosen lines in its place', () => {
+  writeFileSync(path, `before\n${BEGIN}a\nb\n${END}after\n`);
+  for (const _ of [1, 2]) section('first').dissolve((line) => line === 'b');
+  expect(read()).toBe('before\nb\nafter\n');
+});

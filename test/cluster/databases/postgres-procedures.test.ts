@@ -14,6 +14,8 @@ if (reason) console.warn(`procedures for PostgreSQL: skipped, ${reason}`);
 const hasPgBackRest = spawnSync('pgbackrest', ['version']).status === 0;
 if (!hasPgBackRest) console.warn('a replica from pgBackRest: skipped, pgbackrest is not installed');
 
+if (!NEW_PROGRAMS) console.warn('the major upgrade: skipped, HOLDFAST_POSTGRES_NEW is not set');
+
 /** These tests build on each other. */
 describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's layout", () => {
   const databases = new DebianPostgres();
@@ -63,18 +65,17 @@ describe.skipIf(reason)("the procedures of the PostgreSQL guide, on Debian's lay
     expect(await databases.sql(replica, 'show restore_command')).toContain(`--pg1-path=${DEBIAN_DATA} `);
   });
 
-  test('upgrade to a new major version', async () => {
+  test.skipIf(!NEW_PROGRAMS)('upgrade to a new major version', async () => {
     const [primary] = await databases.healthy();
     const version = /\d+/.exec(await primary.exec(`${NEW_PROGRAMS}/postgres`, '--version'))?.[0] ?? '';
     // Install the new version where Debian's package would, so that the agent has to find it.
     const install = `set -e; mkdir -p /run/versions/15; mount --bind /usr/lib/postgresql/15 /run/versions/15
       ln -s "$(dirname "$0")" /run/versions/$1; mount --rbind /run/versions /usr/lib/postgresql`;
-    if (version !== '15')
-      for (const each of databases.nodes) await each.script(install, NEW_PROGRAMS, version);
-    await databases.follow('Upgrade to a new major version', primary);
+    for (const each of databases.nodes) await each.script(install, NEW_PROGRAMS ?? '', version);
+    await primary.holdfast(`db upgrade --to ${version}`, 240_000);
     await expectRows('1');
     for (const each of databases.nodes) {
-      expect(await databases.sql(each, 'show data_directory')).toBe('/var/lib/postgresql/17/main');
+      expect(await databases.sql(each, 'show data_directory')).toBe(`/var/lib/postgresql/${version}/main`);
       expect(await databases.sql(each, 'show server_version')).toMatch(new RegExp(`^${version}\\.`));
     }
   });

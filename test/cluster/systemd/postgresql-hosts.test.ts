@@ -6,7 +6,7 @@ import { GuideReader } from '../../harness/containers/guide-reader.ts';
 import { installedMachinesSkipReason, SystemdCluster } from '../../harness/containers/systemd-cluster.ts';
 import { POSTGRES_VERSION } from '../../harness/postgres-version.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
-import { until } from '../../harness/timing.ts';
+import { pause, until } from '../../harness/timing.ts';
 import { upgradeCommand } from './later-packages.ts';
 
 const reason = installedMachinesSkipReason();
@@ -106,6 +106,20 @@ describe.skipIf(reason)('changes to the hosts of PostgreSQL, in German', { timeo
     await holdfast('db switchover');
     expect([before, unfit]).not.toContain(await primary());
     await cluster.machine(unfit).type(`mv /root/citext.so ${HOME}/lib`);
+    await healthy();
+  });
+
+  test("a restore works with this host's pgBackRest, whatever the language of the messages", async () => {
+    await cluster.machine('m1').type('install -d -o postgres /mnt/shared/backup; chmod 755 /mnt/shared');
+    await healthy();
+    await holdfast('db backup --repository /mnt/shared/backup');
+    await expectOrder();
+    // pgBackRest knows the end of a backup only to the second.
+    await pause(1000);
+    const time = await sql('select now()');
+    await sql('delete from orders');
+    expect(await holdfast(`db restore --time "${time}" --yes`)).toContain('its last commit is of');
+    await expectOrder();
     await healthy();
   });
 

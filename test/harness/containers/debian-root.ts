@@ -14,8 +14,16 @@ export function debianRoot(name: string): string {
   return join(ROOT, '.holdfast', `debian-${name}`);
 }
 
-/** Builds a minimal root file system of a release from this host's Debian mirror, unless it exists. */
-export function buildDebianRoot(release: string, packages = PACKAGES, name = release): void {
+/**
+ * Builds a minimal root file system of a release from this host's Debian mirror, unless it exists.
+ * @param more further options of mmdebstrap
+ */
+export function buildDebianRoot(
+  release: string,
+  packages = PACKAGES,
+  name = release,
+  more: readonly string[] = [],
+): void {
   const root = debianRoot(name);
   if (existsSync(root)) return;
   if (spawnSync('mmdebstrap', ['--version']).error)
@@ -32,7 +40,7 @@ export function buildDebianRoot(release: string, packages = PACKAGES, name = rel
   }).trim();
   const options = ['--variant=minbase', `--include=${packages}`, ...(expiry ? [`--aptopt=${expiry}`] : [])];
   // In its own mount namespace, an interrupted build leaves nothing mounted in the directory.
-  const build = ['mmdebstrap', ...options, release, partial, mirror];
+  const build = ['mmdebstrap', ...options, ...more, release, partial, mirror];
   execFileSync(...downloadCommand('unshare', '--mount', ...build), { stdio: 'pipe', maxBuffer: 2 ** 26 });
   renameSync(partial, root);
 }

@@ -10,13 +10,16 @@ import type { SystemdCluster } from './systemd-cluster.ts';
 /** Types the commands of the PostgreSQL guides on hosts with systemd, and puts in what they leave to their reader. */
 export class GuideReader {
   readonly #cluster: SystemdCluster;
+  readonly #series: string;
   /** Further texts to replace. `PASSWORD` becomes the last one that a command has printed. */
   readonly replacements = new Map<string, string>();
   /** The number of commands so far. */
   commands = 0;
 
-  constructor(cluster: SystemdCluster) {
+  /** @param series the hosts' major version of PostgreSQL */
+  constructor(cluster: SystemdCluster, series = POSTGRES_VERSION) {
     this.#cluster = cluster;
+    this.#series = series;
   }
 
   /** Starts Debian's database on each host, as its package does, and forms a cluster with a fence device. */
@@ -48,7 +51,10 @@ export class GuideReader {
       const node = this.replacements.get(step.node) ?? step.node;
       const outputs =
         node === 'all' ? await this.onAll(line) : [await this.#cluster.machine(node).type(line)];
-      for (const output of outputs) expect(missingLines(step, output), output).toEqual([]);
+      const shown = step.shown.map((each) =>
+        this.#adapted(each).replace(/(?<=:)[0-9a-f]{32}(?=@)/, 'PASSWORD'),
+      );
+      for (const output of outputs) expect(missingLines({ ...step, shown }, output), output).toEqual([]);
       const password = /:([0-9a-f]{32})@/.exec(outputs.join())?.[1];
       if (password) this.replacements.set('PASSWORD', password);
       printed += outputs.join('');
@@ -61,7 +67,7 @@ export class GuideReader {
     const fixed = text
       .replaceAll('192.0.2.10', VIRTUAL_IP)
       .replaceAll('192.0.2.11', addressOf('public', 101))
-      .replace(/(?<=\/postgresql\/|pg_ctlcluster )15\b/g, POSTGRES_VERSION);
+      .replace(/(?<=\/postgresql\/|pg_ctlcluster )15\b/g, this.#series);
     const given = isTyped ? [...this.replacements] : [];
     return given.reduce(
       (result, [from, to]) =>

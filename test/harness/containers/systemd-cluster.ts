@@ -41,10 +41,13 @@ export class SystemdCluster extends Rack<SystemdContainer> {
     return join(this.shared, 'power.sock');
   }
 
-  /** Builds the Debian package as /mnt/shared/holdfast.deb, installs it if `install` is true, and boots `machines`. */
-  async open({ install = true, machines = this.machines } = {}): Promise<void> {
+  /**
+   * Builds the Debian package as /mnt/shared/holdfast.deb, installs it if `install` is true, and boots `machines`. All
+   * disks together have `gigabytes`.
+   */
+  async open({ install = true, machines = this.machines, gigabytes = 3 } = {}): Promise<void> {
     for (const directory of [this.shared, this.disks.directory]) mkdirSync(directory);
-    await run('mount', ['-t', 'tmpfs', '-o', 'size=3g', 'tmpfs', this.disks.directory]);
+    await run('mount', ['-t', 'tmpfs', '-o', `size=${gigabytes}g`, 'tmpfs', this.disks.directory]);
     copyFileSync(buildPackage().debian ?? '', join(this.shared, 'holdfast.deb'));
     copyFileSync(join(FENCE_AGENTS, 'fence_rack'), join(this.shared, 'fence_rack'));
     await changeImage(this.disks, install ? INSTALL : 'true');

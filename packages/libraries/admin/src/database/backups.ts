@@ -12,7 +12,7 @@ import { DatabaseJob } from './database-job.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 import { parametersOf } from './read-databases.ts';
-import { planRestart, runRollingRestart } from './rolling-restart.ts';
+import { planRestart, restartProblem, runRollingRestart } from './rolling-restart.ts';
 import { checkNodes, runOnNode } from './setup-steps.ts';
 
 const DEFAULTS = { schedule: '0 2 * * *', retention: '7', archiveTimeoutSeconds: '60' };
@@ -84,7 +84,10 @@ export async function planBackups(
     ]),
   );
   await changeShared(procedure, state, { name: 'settings', value: settings, dryRun: true });
-  if (needsRestart) await planRestart(procedure);
+  if (needsRestart) {
+    await procedure.require(restartProblem);
+    for (const node of state.replicas) await procedure.requireConsent(state, { absent: [node] });
+  }
   const steps = [
     'prepare the repository, and check that all nodes share it',
     `archive the WAL${needsRestart ? ', which takes a restart with one switchover' : ''}`,

@@ -16,7 +16,7 @@ import type { DatabaseProcedure } from './database-procedure.ts';
 import { type DatabaseState, readCluster } from './database-state.ts';
 import { addReadAddress, readAddressId } from './read-address.ts';
 import { parametersOf, postgresResources, readDatabases } from './read-databases.ts';
-import { recordIn } from './record-edits.ts';
+import { unfinishedRemovals } from './remove-database.ts';
 import { generatePassword, nodesIn, problemsIn, runOnNodes, type StepParameters } from './setup-steps.ts';
 
 const USUAL_PORT = 5432;
@@ -58,8 +58,9 @@ export async function createDatabase(
   const unknown = nodes.find((each) => !members.includes(each));
   if (unknown !== undefined) throw procedure.refusal(`${unknown} is not a node that can run resources`);
   if (parameter('replication_password') === undefined) {
-    if (recordIn(information.configuration, id)?.unfinished !== undefined)
-      throw procedure.refusal(`the removal of ${id} is not finished: run holdfast db remove ${id}`);
+    const [removed] = unfinishedRemovals(information.configuration);
+    if (removed !== undefined)
+      throw procedure.refusal(`the removal of ${removed} is not finished: run holdfast db remove ${removed}`);
     if (status.resources.some((each) => each.id === id))
       throw procedure.refusal(`the resource ${id} exists, and was not made by this command`);
     const place = placeBeside(procedure, information, { ...options, nodes });
@@ -121,9 +122,14 @@ function placeBeside(
     .flatMap(({ copies }) => copies.map(({ address = '' }) => Number(address.split(':').at(-1))));
   // A database that is stopped reports no port, and most likely has one of the first.
   const free = Math.max(USUAL_PORT + others.length, ...taken.map((each) => each + 1));
+  // The package's own directory has one of these names, and may be that of another database.
   return {
     port: String(port ?? free),
-    ...(directory ? { pgdata: directory } : others.length > 0 && { name: procedure.id }),
+    ...(directory
+      ? { pgdata: directory }
+      : others.length > 0 && {
+          name: /^(main|data)$/.test(procedure.id) ? `${procedure.id}-db` : procedure.id,
+        }),
   };
 }
 

@@ -57,11 +57,9 @@ export async function planUpgrade(
 ): Promise<UpgradePlan> {
   const state = await procedure.require(
     (now) =>
-      sharingProblem(now) ??
       now.hosts
         .map((node) => now.nodeProblem(node) ?? (node === now.primary ? undefined : now.replicaProblem(node)))
-        .find(Boolean) ??
-      now.dependentProblem,
+        .find(Boolean) ?? now.dependentProblem,
   );
   const { id, nodes, primary: node = '' } = state;
   const parameter = parametersOf(state.information, id);
@@ -72,7 +70,9 @@ export async function planUpgrade(
   if (other !== undefined) throw procedure.refusal('the nodes have different data directories');
   const parameters = { ...given, target };
   const { command } = await presentBackups(procedure, node);
-  if (pgbackrestIn(command) && parameter('backup_schedule') === undefined)
+  const hasOwnBackups = pgbackrestIn(command) !== undefined && parameter('backup_schedule') === undefined;
+  // Only where another tool manages the files can the cluster not take the backups over.
+  if (hasOwnBackups && sharingProblem(state) === undefined)
     throw procedure.refusal(
       'its backups name the present data directory: let the cluster take them with holdfast db backup --schedule CRON',
     );
@@ -99,7 +99,10 @@ export async function planUpgrade(
     `prepare ${target} on every node, with the present settings and access rules`,
     `stop the primary on ${node}, and upgrade a copy of its ${Math.ceil(check.bytes / 1e6)} MB; ${parameter('pgdata')} stays as it is`,
     `start version ${series}, and build new replicas${waitsForReplica ? '; commits wait for the first' : ''}`,
-    `analyze the tables${pgbackrestIn(command) ? ', and take a backup' : ''}`,
+    `analyze the tables${parameter('backup_schedule') ? ', and take a backup' : ''}`,
+    ...(hasOwnBackups
+      ? ['leave it to you to change pg1-path on every node, and to run pgbackrest stanza-upgrade']
+      : []),
   ];
   return { state, parameters, steps, pauseMs };
 }
@@ -199,6 +202,8 @@ async function returnToFormer(
   );
   if (hasSwitched && !changed) return false;
   procedure.log('returning to the former version');
+  // The failures of the new version must not count against the former one.
+  if (changed) await client.cleanup({ resource: id }).catch(() => undefined);
   await retryUntil(Date.now() + RETURN_MS, () => procedure.keep(undefined));
   const state = await procedure.attempt(RETURN_MS, (now) => now.obstacle);
   procedure.log(

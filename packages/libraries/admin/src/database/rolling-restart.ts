@@ -11,12 +11,12 @@ export type RestartStep =
 
 /** Checks the preconditions and orders the restarts. @throws HoldfastError DATABASE_NOT_READY, CONSENT_REQUIRED */
 export async function planRestart(procedure: DatabaseProcedure): Promise<RestartStep[]> {
-  const first = await procedure.require(firstProblem);
+  const first = await procedure.require(restartProblem);
   // Wait for fresh reports, because the operator may have just edited the settings.
   const state = await procedure.step('reading the pending settings', {
     missing: (now) => {
       const stale = now.nodes.find((node) => now.reportOf(node)?.atMs === first.reportOf(node)?.atMs);
-      return now.obstacle ?? firstProblem(now) ?? (stale && `${stale} has not reported its settings yet`);
+      return now.obstacle ?? restartProblem(now) ?? (stale && `${stale} has not reported its settings yet`);
     },
   });
   for (const each of state.replicas) await procedure.requireConsent(state, { absent: [each] });
@@ -115,6 +115,7 @@ export async function runRollingRestart(
   return primary;
 }
 
-function firstProblem(state: DatabaseState): string | undefined {
+/** Returns why the servers cannot be restarted one at a time. */
+export function restartProblem(state: DatabaseState): string | undefined {
   return state.replicas.map((node) => state.replicaProblem(node)).find(Boolean) ?? state.dependentProblem;
 }

@@ -27,7 +27,7 @@ export class DbRemove extends DatabaseCommand {
 
   override async run(): Promise<Partial<RemovedDatabase>> {
     const { args, flags } = await this.parse(DbRemove);
-    const { id } = args;
+    let { id } = args;
     let removed: RemovedDatabase | undefined;
     const client = this.client(flags);
     if (
@@ -40,6 +40,7 @@ export class DbRemove extends DatabaseCommand {
         removed = await finishRemoval(procedure);
     } else
       await this.withDatabase(flags, { name: NAME, id, isPostgresOnly: true }, async (procedure) => {
+        ({ id } = procedure);
         const plan = await planRemoval(procedure);
         if (!this.announce(plan.steps, flags)) return;
         await this.requireYes(flags, `it stops and deletes ${procedure.id}`);

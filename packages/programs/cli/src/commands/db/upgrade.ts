@@ -37,7 +37,7 @@ export class DbUpgrade extends DatabaseCommand {
   static override description =
     'Without --to, the servers restart on their new minor version, with one switchover. With --to, the command checks ' +
     'every node, runs pg_upgrade on a copy of the data, and builds new replicas. The old data is kept, and is the ' +
-    'database again after a failure before the new version is promoted. After an interruption, run the same command again.';
+    'database again after a failure before the new primary has started. After an interruption, run the same command again.';
   static override examples = [
     '<%= config.bin %> db upgrade',
     '<%= config.bin %> db upgrade --to 17 --dry-run',
