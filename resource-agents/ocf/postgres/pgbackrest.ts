@@ -7,6 +7,7 @@ import { AUTO_CONF } from './auto-conf.ts';
 import { mainFile, settingsIn } from './configuration-files.ts';
 import { COPY_MS } from './data-files.ts';
 import type { Context } from './parameters.ts';
+import { historyName } from './wal-position.ts';
 
 /** The status codes of `pgbackrest info` for a repository that it could read: ok, no stanza, no backup, no data. */
 const READABLE = [0, 1, 2, 3];
@@ -26,6 +27,9 @@ export interface Backup {
 
 /** The output of `pgbackrest info` for one stanza. */
 export interface Stanza {
+  readonly name: string;
+  /** The directories of the WAL, one for each database. */
+  readonly archive?: readonly { readonly id: string }[];
   /** The databases that the stanza has had. The last is its present one. */
   readonly db?: readonly { readonly id: number; readonly 'system-id': number }[];
   readonly backup?: readonly Backup[];
@@ -64,6 +68,12 @@ export class Repository {
     });
     if (result.code === 0) return result.stdout;
     throw new AgentError(errorIn(result));
+  }
+
+  /** Reads a timeline's history file. Unlike `archive-get`, this needs no data directory. @throws AgentError */
+  async history(timeline: number): Promise<string> {
+    const { name, archive = [] } = await this.stanza();
+    return this.run(['repo-get', `archive/${name}/${archive.at(-1)?.id}/${historyName(timeline)}`], 60_000);
   }
 
   /** @throws AgentError if the repository cannot be read */

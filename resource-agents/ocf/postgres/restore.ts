@@ -115,19 +115,11 @@ async function fetchBackup(
   await archiveNewestWal(context, repository);
   await makeServerDirectory(context, join(work, 'pg_wal'));
   const timeline = await timelineAt(timeMs, present.timeline, async (each) => {
-    const [own, copy] = [context.parameters.pgdata, work].map((directory) =>
-      join(directory, 'pg_wal', historyName(each)),
-    ) as [string, string];
+    const own = join(context.parameters.pgdata, 'pg_wal', historyName(each));
     // The archive lacks the history from before the first backup, and a data directory that of an abandoned branch.
-    if (existsSync(own)) await copyAsServer(context, [own, copy]);
-    else
-      await repository.run([
-        `--pg1-path=${context.parameters.pgdata}`,
-        'archive-get',
-        historyName(each),
-        copy,
-      ]);
-    return readFileSync(copy, 'utf8');
+    const text = unlessAbsent(() => readFileSync(own, 'utf8')) ?? (await repository.history(each));
+    writeServerFile(join(work, 'pg_wal'), historyName(each), text);
+    return text;
   });
   const backups = backupsOf(await repository.stanza(), present.system);
   const backup = backupBefore(backups, timeMs, timelineHistory(work, timeline) ?? []);

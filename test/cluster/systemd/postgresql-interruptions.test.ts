@@ -54,6 +54,7 @@ describe.skipIf(reason)('interrupted db commands', { timeout: 600_000 }, () => {
       await until('the boot', 120_000, () => primary.type('holdfast status --wait quorum'));
     }
     if (host !== primary) await until('the end of the command', 240_000, () => /^exit/m.test(printed()));
+    await shop.shows('db status', /^(?!.*a db command is running)/s);
     await shop.healthy();
     await shop.expectCommits();
   }
@@ -75,7 +76,7 @@ describe.skipIf(reason)('interrupted db commands', { timeout: 600_000 }, () => {
   });
 
   test.each<[Fault, Step]>([
-    ['a kill', 'stopping the primary'],
+    ['a kill', `${DATA}.holdfast-work/old/base`],
     ['a power loss', 'pg_upgrade --check'],
     ['a power loss', 'stopping the primary'],
     ['a power loss', `${DATA}.holdfast-work/old/base`],

@@ -93,7 +93,6 @@ export {
   applyRestore,
   finishRestore,
   prepareRestore,
-  type RestoreTarget,
 } from './database/restore-database.ts';
 export {
   describeStep,

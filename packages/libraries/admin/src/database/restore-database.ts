@@ -145,10 +145,13 @@ function stepsOf(
   const { lastCommit, laterTransactions } = data;
   const amount = laterTransactions === undefined ? '' : `, about ${laterTransactions} transactions so far`;
   const absent = state.hosts.filter((each) => !state.nodes.includes(each));
+  const local = time === '' ? [] : (state.reportOf(state.primary ?? '')?.localData ?? []);
+  const lost = local.filter(({ kind }) => kind !== 'settings').map(({ name }) => name);
+  const unsaved = lost.length > 0 ? `, and the unlogged rows and replication slots (${lost.join(', ')})` : '';
   return [
     time === ''
       ? `give up every commit that the restored data lacks${amount}`
-      : `give up every commit after ${time}${amount}`,
+      : `give up every commit after ${time}${amount}${unsaved}`,
     `make the restored data the primary on ${node}${lastCommit ? `; its last commit is of ${lastCommit}` : ''}`,
     'move the present data aside on every node, and build new replicas',
     ...(absent.length > 0 ? [`do that on ${absent.join(', ')} when the database runs there again`] : []),
