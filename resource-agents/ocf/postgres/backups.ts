@@ -29,7 +29,9 @@ export async function surveyBackups(context: Context): Promise<BackupSurvey> {
   return { command, stanza, backups: backupsOf(found, system).length };
 }
 
-/** Makes the repository take this primary's WAL. It never takes a stanza from an unrelated database. @throws AgentError */
+/**
+ * Makes the repository take this primary's WAL. It never takes a stanza from an unrelated database. @throws AgentError
+ */
 export async function prepareRepository(context: Context): Promise<void> {
   const repository = new Repository(context, argumentOf(context, 'command') || undefined);
   const stanza = await repository.stanza();

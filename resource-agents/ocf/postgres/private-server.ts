@@ -11,7 +11,9 @@ import { COPY_MS } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { isReady } from './server-status.ts';
 
-/* A private server runs beside the real one, on a copy of the data. It reaches nothing, and only the agent reaches it. */
+/*
+ * A private server runs beside the real one, on a copy of the data. It reaches nothing, and only the agent reaches it.
+ */
 
 const POLL_MS = 100;
 const ISOLATION = {

@@ -13,7 +13,10 @@ export async function publishReadability(context: Context): Promise<void> {
   await setAttribute(context, readabilityOf(own), SCORE_DELAY_MS);
 }
 
-/** Withdraws the attribute at once, for an instance that starts, since it may be that of an earlier run. @throws AgentError */
+/**
+ * Withdraws the attribute at once, for an instance that starts, since it may be that of an earlier run. @throws
+ * AgentError
+ */
 export async function withdrawReadability(context: Context): Promise<void> {
   if (context.parameters.read_attribute) await setAttribute(context, UNREADABLE, 0);
 }

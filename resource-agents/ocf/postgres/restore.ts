@@ -158,7 +158,9 @@ async function archiveNewestWal(context: Context, repository: Repository): Promi
   }
 }
 
-/** Copies a stopped data directory or a base backup, for a recovery from its own WAL. Returns the timeline to follow. */
+/**
+ * Copies a stopped data directory or a base backup, for a recovery from its own WAL. Returns the timeline to follow.
+ */
 async function copyDirectory(
   built: Context,
   { source, progress }: { readonly source: string; readonly progress: Progress },

@@ -24,7 +24,7 @@ import { settingsProblem } from './setting-checks.ts';
 
 const LISTEN = "listen_addresses = '*'";
 const AGENT_RULE =
-  /^(local all ".*" peer|host (replication|postgres) ".*" \S+ scram-sha-256|host all ".*" all reject|host all ".*_admin" \S+ scram-sha-256)$/;
+  /^(local all ".*" peer|host ((replication|postgres) ".*|all ".*_admin)" \S+ scram-sha-256|host all ".*" all reject)$/;
 const RULE_ERROR = `select line_number || ' ' || coalesce(error, 'invalid rule') from pg_hba_file_rules
   where error is not null or type is null order by line_number limit 1`;
 

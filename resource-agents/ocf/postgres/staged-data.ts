@@ -111,7 +111,9 @@ export async function inWorkDirectory<Result>(
   }
 }
 
-/** Makes the cleanly stopped data of `built` durable, and offers it in place of that of `context`. @throws AgentError */
+/**
+ * Makes the cleanly stopped data of `built` durable, and offers it in place of that of `context`. @throws AgentError
+ */
 export async function stage(
   context: Context,
   built: Context,

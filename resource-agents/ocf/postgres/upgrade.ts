@@ -41,7 +41,7 @@ const SAMPLE_BYTES = 32 * 2 ** 20;
 const FILE_MS = 1.5;
 /** The entries of a data directory that belong to one version, or to one run of a server. */
 const NOT_CARRIED =
-  /^(PG_VERSION|base|global|log|pg_[a-z_]+|pgsql_tmp.*|postmaster\..*|.*\.(signal|log)|backup_.*|current_logfiles|tablespace_map.*)$/;
+  /^(PG_VERSION|base|global|log|pg_\w+|current_logfiles)$|^(pgsql_tmp|postmaster|backup_|tablespace_)|\.(signal|log)$/;
 
 /** The job `upgrade-check`, which runs `pg_upgrade --check` against the serving primary. @throws AgentError */
 export async function checkUpgrade(context: Context, progress: Progress): Promise<UpgradeCheck> {
@@ -127,7 +127,8 @@ async function initialize(context: Context, target: Context, work: string): Prom
     await query(
       context,
       `select to_jsonb(d) || jsonb_build_object('encoding', pg_encoding_to_char(encoding),
-        'checksums', current_setting('data_checksums'), 'segment', pg_size_bytes(current_setting('wal_segment_size')) >> 20)
+        'checksums', current_setting('data_checksums'),
+        'segment', pg_size_bytes(current_setting('wal_segment_size')) >> 20)
       from pg_database d where datname = 'template0'`,
     ),
   );
@@ -183,14 +184,19 @@ async function pgUpgrade(old: Context, built: Context, mode: readonly string[]):
   if (result.code !== 0) throw new AgentError(`pg_upgrade failed: ${failureIn(result, work)}`);
 }
 
-/** Returns pg_upgrade's explanation, and the start of the file to which it refers, since that is about to be deleted. */
+/**
+ * Returns pg_upgrade's explanation, and the start of the file to which it refers, since that is about to be deleted.
+ */
 function failureIn(result: CommandResult, work: string): string {
   const explanation = `${result.stdout}\n${result.stderr}`.split(/ ok\n|-{5,}\n/).at(-1) ?? '';
   const name = /[^\s"]+\.(txt|log)\b/.exec(explanation)?.[0];
   const path = name && resolve(work, name);
   const lines = path?.startsWith(work) && existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
   const details = name?.endsWith('.log') ? lines.filter((line) => /error|fatal/i.test(line)) : lines;
-  const text = `${explanation.replace(name ?? '', '').replace('Failure, exiting', '')} ${details.slice(0, 10).join(' ')}`;
+  const text = [
+    explanation.replace(name ?? '', '').replace('Failure, exiting', ''),
+    ...details.slice(0, 10),
+  ].join(' ');
   return text.replace(/\s+/g, ' ').trim() || 'it was killed';
 }
 

@@ -162,7 +162,8 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
 
   test("install Debian's minor version with one switchover", async () => {
     await shop.healthy();
-    const before = await version();
+    const term = async () => Number(JSON.parse(await holdfast('db status --json'))[0].record.term);
+    const [before, promotions] = [await version(), await term()];
     const printed = await cluster.machine('m1').type(`apt-cache policy postgresql-${OLD_SERIES}`);
     const candidate = /Candidate: ([\d.]+)/.exec(printed)?.[1] ?? '';
     reader.replacements.set('15.20', candidate);
@@ -172,9 +173,9 @@ describe.skipIf(reason)('the PostgreSQL guides, at the default timing', { timeou
       'holdfast db upgrade',
       'until holdfast db status | grep -q "restart pending"; do sleep 1; done; holdfast db upgrade',
     );
-    const output = await reader.follow('postgresql.md', 'Install a minor version');
+    await reader.follow('postgresql.md', 'Install a minor version');
     reader.replacements.delete('holdfast db upgrade');
-    expect(output.match(/switching over/g)).toHaveLength(1);
+    expect(await term()).toBe(promotions + 1);
     await shop.expectCommits();
     expect(await version()).toBe(candidate);
     expect(await shop.healthy()).not.toContain('restart pending');

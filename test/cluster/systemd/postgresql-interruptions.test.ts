@@ -40,7 +40,7 @@ describe.skipIf(reason)('interrupted db commands', { timeout: 600_000 }, () => {
     await primary.type(`rm -rf ${DATA}.holdfast-*`);
     rmSync(output, { force: true });
     await host.type(
-      `systemd-run --unit command --collect sh -c 'holdfast ${command} > /mnt/shared/out 2>&1; echo "exit $?" >> /mnt/shared/out'`,
+      `systemd-run --unit command --collect sh -c '{ holdfast ${command}; echo "exit $?"; } > /mnt/shared/out 2>&1'`,
     );
     const file = join(cluster.disks.directory, primary.name, 'upper', step);
     // `until` polls too slowly for the shortest steps.

@@ -17,7 +17,8 @@ export const REPOSITORY = '/mnt/shared/backup';
 const WRITER = `n=0
 while n=$((n + 1)); sleep 0.3; do
   psql "$0?connect_timeout=2&tcp_user_timeout=5000" -XAtqc \\
-    "insert into orders values ($n) returning id, exists (select from mistakes)" > $1 2> /dev/null && cat $1 || echo failed
+    "insert into orders values ($n) returning id, exists (select from mistakes)" > $1 2> /dev/null &&
+    cat $1 || echo failed
 done`;
 
 interface Commit {

@@ -11,12 +11,13 @@ export const UPGRADE_ROOT = debianRoot(NAME);
 
 /**
  * Builds a root file system as the upgrade from Debian 12 to 13 leaves it: with the former release's PostgreSQL. Its
- * APT cache has that version's security update and the next major version, so that hosts install them without a network.
+ * APT cache has that version's security update and the next major version, which hosts can thus install offline.
  */
 export function buildUpgradeRoot(): void {
   const apt = (words: string) => `--customize-hook=chroot "$1" apt-get -y ${words}`;
   const addSource = (path: string, suite: string) =>
-    `--customize-hook=sed -n '1s,/debian/* trixie ,/${path} ${suite} ,p' "$1/etc/apt/sources.list" > "$1/etc/apt/sources.list.d/${suite}.list"`;
+    `--customize-hook=sed -n '1s,/debian/* trixie ,/${path} ${suite} ,p' ` +
+    `"$1/etc/apt/sources.list" > "$1/etc/apt/sources.list.d/${suite}.list"`;
   buildDebianRoot('trixie', `${PACKAGES},pgbackrest,util-linux-extra`, NAME, [
     '--skip=cleanup/apt',
     '--aptopt=APT::Install-Recommends "false"',

@@ -72,6 +72,7 @@ export { readCluster } from './database/database-state.ts';
 export { displayedDatabases } from './database/displayed-databases.ts';
 export { type DatabaseLine, describeDatabase, formatDatabase } from './database/format-database-status.ts';
 export { applyUpgrade, finishUpgrade, isUpgradeUnderWay, planUpgrade } from './database/major-upgrade.ts';
+export { planMinorUpgrade, runMinorUpgrade } from './database/minor-upgrade.ts';
 export { poolerInstructions } from './database/pooler-instructions.ts';
 export {
   type DatabaseView,

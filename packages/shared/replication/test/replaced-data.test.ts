@@ -21,7 +21,7 @@ const RESTORED = {
   promotions: [],
 } satisfies ReplicationRecord;
 
-test('a record keeps what a restore has given up through every promotion, and its unfinished work until the first', () => {
+test('a promotion keeps what a restore has given up, and clears the unfinished work', () => {
   expect(replicationRecordFromText(replicationRecordToText(RESTORED))).toEqual(RESTORED);
   const promoted = promotedRecord(RESTORED, { node: 'n1', atMs: 1 });
   expect([promoted.superseded, promoted.unfinished, promoted.hasHadReplica]).toEqual([

@@ -18,7 +18,9 @@ import { checkNodes, runOnNode } from './setup-steps.ts';
 const DEFAULTS = { schedule: '0 2 * * *', retention: '7', archiveTimeoutSeconds: '60' };
 
 export interface BackupOptions {
-  /** A directory that all nodes share. @default the repository of `archive_command`, or of pgBackRest's configuration */
+  /**
+   * A directory that all nodes share. @default the repository of `archive_command`, or of pgBackRest's configuration
+   */
   readonly repository: string | undefined;
   readonly schedule: string | undefined;
   readonly retention: number | undefined;
@@ -88,10 +90,11 @@ export async function planBackups(
     await procedure.require(restartProblem);
     for (const node of state.replicas) await procedure.requireConsent(state, { absent: [node] });
   }
+  const expiry = kept === undefined ? '' : `, and keep the last ${kept}`;
   const steps = [
     'prepare the repository, and check that all nodes share it',
     `archive the WAL${needsRestart ? ', which takes a restart with one switchover' : ''}`,
-    `schedule full backups at "${parameters.backup_schedule}"${kept === undefined ? '' : `, and keep the last ${kept}`}`,
+    `schedule full backups at "${parameters.backup_schedule}"${expiry}`,
     'take a backup',
   ];
   return { state, command, settings, parameters, steps };

@@ -75,9 +75,10 @@ function hostProblem(
   if (first.own && !host.own)
     return `${node} has no configuration for ${host.directory}: run pg_createcluster there`;
   if (node === source && host.isReplica) return `${place} holds a replica, not a primary`;
+  const adoption = host.isReplica ? 'adopt its primary with --adopt' : `keep it with --adopt ${node}`;
   if (adopted === undefined)
     return host.data === 'database'
-      ? `${place} holds data: ${host.isReplica ? 'adopt its primary with --adopt' : `keep it with --adopt ${node}`}, or choose another --directory`
+      ? `${place} holds data: ${adoption}, or choose another --directory`
       : undefined;
   if (node === source) return host.data === 'empty' ? `${place} holds no database to adopt` : undefined;
   if (host.data !== 'database' || (host.system === first.system && host.isReplica)) return undefined;

@@ -23,7 +23,9 @@ import { putRecord, recordIn } from './record-edits.ts';
 import { awaitNewReplicas, pauseDatabase, promoteStaged, switchTo } from './replace-data.ts';
 import { checkNodes, problemsIn, runOnNodes, type StepParameters } from './setup-steps.ts';
 
-/** The part of the pause that does not depend on the data: the demotion, the restart of the instances, the promotion. */
+/**
+ * The part of the pause that does not depend on the data: the demotion, the restart of the instances, the promotion.
+ */
 const SWITCH_MS = 5000;
 /** The time that the first replica takes, apart from its copy, until it confirms commits. */
 const REPLICA_MS = 5000;
@@ -95,9 +97,10 @@ export async function planUpgrade(
   // The replicas copy at the same time, and share the primary's disk and network.
   const replicaMs = waitsForReplica ? REPLICA_MS + check.copyMs * state.replicas.length : 0;
   const pauseMs = Math.round(SWITCH_MS + check.copyMs + check.conversionMs + replicaMs);
+  const megabytes = Math.ceil(check.bytes / 1e6);
   const steps = [
     `prepare ${target} on every node, with the present settings and access rules`,
-    `stop the primary on ${node}, and upgrade a copy of its ${Math.ceil(check.bytes / 1e6)} MB; ${parameter('pgdata')} stays as it is`,
+    `stop the primary on ${node}, and upgrade a copy of its ${megabytes} MB; ${parameter('pgdata')} stays as it is`,
     `start version ${series}, and build new replicas${waitsForReplica ? '; commits wait for the first' : ''}`,
     `analyze the tables${parameter('backup_schedule') ? ', and take a backup' : ''}`,
     ...(hasOwnBackups
@@ -180,8 +183,8 @@ export async function finishUpgrade(procedure: DatabaseProcedure): Promise<Datab
 }
 
 /**
- * Makes the former version the database again, and waits for its primary. Returns false if the new one has been promoted,
- * because it may then have accepted a write.
+ * Makes the former version the database again, and waits for its primary. Returns false if the new one has been
+ * promoted, because it may then have accepted a write.
  */
 async function returnToFormer(
   procedure: DatabaseProcedure,

@@ -9,7 +9,7 @@ import { valueIn } from './read-databases.ts';
 
 /*
  * An agent writes the replication record before its server accepts a write. An edit that is based on the record
- * therefore either precedes a promotion or sees it, because a transaction fails if an object that it writes has changed.
+ * therefore either precedes a promotion or sees it, because a transaction fails if what it writes has changed.
  */
 
 export function recordIn({ options }: Configuration, id: string): ReplicationRecord | undefined {

@@ -42,7 +42,10 @@ export async function runOnNode<T>(
   throw fail(`${node}: ${outcome?.problem}`);
 }
 
-/** Runs a step whose failure on any of the nodes refuses the command, and returns the results. @throws HoldfastError DATABASE_NOT_READY */
+/**
+ * Runs a step whose failure on any of the nodes refuses the command, and returns the results. @throws HoldfastError
+ * DATABASE_NOT_READY
+ */
 export async function checkNodes<T>(
   procedure: DatabaseProcedure,
   nodes: readonly string[],

@@ -153,7 +153,7 @@ export class SystemdContainer {
     const into = ['-t', String(this.pid), '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
     // Unset HOLDFAST_SOCKET so that commands use the container's daemon and not the host's.
     const login = ['env', '-u', 'HOLDFAST_SOCKET', `PATH=${LOGIN_PATH}`];
-    return runProgram('nsenter', [...into, ...login, command, ...args], 120_000);
+    return runProgram('nsenter', [...into, ...login, command, ...args], 300_000);
   }
 
   /** Runs a shell command line as root in the container. */

@@ -13,8 +13,8 @@ export class DbBackup extends DatabaseCommand {
   static override summary = 'Set up the backups of a PostgreSQL database with pgBackRest, or take one now.';
   static override description =
     'With --repository, --schedule or --retention, the command turns on WAL archiving and scheduled full backups, ' +
-    'which follow the primary. The first time, that restarts the servers with one switchover. It then takes a backup. ' +
-    'After an interruption, run the same command again.';
+    'which follow the primary. The first time, that restarts the servers with one switchover. It then takes ' +
+    'a backup. After an interruption, run the same command again.';
   static override examples = [
     '<%= config.bin %> db backup --repository /mnt/backup',
     '<%= config.bin %> db backup --schedule "0 3 * * 0" --retention 4',
@@ -51,7 +51,7 @@ export class DbBackup extends DatabaseCommand {
           const { primary: node = '' } = await procedure.require(() => undefined);
           if (!pgbackrestIn((await presentBackups(procedure, node)).command))
             throw procedure.refusal(
-              'its backups are not set up: give --repository, or --schedule if the configuration of pgBackRest names one',
+              'its backups are not set up: give --repository, or --schedule if pgbackrest.conf names one',
             );
           if (!this.announce([`take a backup on ${node}`], flags)) return;
         } else {

@@ -5,9 +5,9 @@ import {
   describeStep,
   finishUpgrade,
   isUpgradeUnderWay,
-  planRestart,
+  planMinorUpgrade,
   planUpgrade,
-  runRollingRestart,
+  runMinorUpgrade,
 } from '@holdfast/admin';
 import { formatAge } from '@holdfast/model';
 import type { NodeVersions } from '@holdfast/replication';
@@ -35,9 +35,10 @@ interface UpgradeFlags {
 export class DbUpgrade extends DatabaseCommand {
   static override summary = 'Move a PostgreSQL database to the minor or major version that is installed.';
   static override description =
-    'Without --to, the servers restart on their new minor version, with one switchover. With --to, the command checks ' +
-    'every node, runs pg_upgrade on a copy of the data, and builds new replicas. The old data is kept, and is the ' +
-    'database again after a failure before the new primary has started. After an interruption, run the same command again.';
+    'Without --to, the servers restart on their new minor version, with one switchover. With --to, the command ' +
+    'checks every node, runs pg_upgrade on a copy of the data, and builds new replicas. The old data is kept, and ' +
+    'is the database again after a failure before the new primary has started. After an interruption, run the same ' +
+    'command again.';
   static override examples = [
     '<%= config.bin %> db upgrade',
     '<%= config.bin %> db upgrade --to 17 --dry-run',
@@ -72,32 +73,14 @@ export class DbUpgrade extends DatabaseCommand {
   }
 
   async #minor(procedure: DatabaseProcedure, flags: UpgradeFlags): Promise<UpgradeResult> {
-    const state = await procedure.require((now) =>
-      now.hosts.map((node) => (node === now.primary ? undefined : now.replicaProblem(node))).find(Boolean),
-    );
-    const found = await checkNodes<NodeVersions>(procedure, state.nodes, 'versions');
-    const own = found.get(state.primary ?? '');
-    if ([...found.values()].some(({ installed }) => installed !== own?.installed)) {
-      const list = [...found].map(([node, { installed }]) => `${installed} on ${node}`).join(', ');
-      throw procedure.refusal(
-        `the nodes have different versions installed (${list}): upgrade the packages on all of them`,
-      );
-    }
-    let { primary } = state;
-    const outdated = [...found].filter(([, { isReplaced }]) => isReplaced).map(([node]) => node);
-    if (outdated.length > 0) {
-      const all = await planRestart(procedure);
-      // An interrupted upgrade may have made its switchover already.
-      const steps = outdated.includes(primary ?? '')
-        ? all
-        : outdated.map((node) => ({ kind: 'replica', node }) as const);
-      if (!this.announce(steps.map(describeStep), flags)) return {};
-      primary = await runRollingRestart(procedure, steps, primary);
-    }
-    this.printLines(`${procedure.id} runs the installed version ${own?.installed}`);
-    if (Number(own?.newest) > Number(own?.present))
+    const plan = await planMinorUpgrade(procedure);
+    if (plan.steps.length > 0 && !this.announce(plan.steps.map(describeStep), flags)) return {};
+    const primary = await runMinorUpgrade(procedure, plan);
+    const own = plan.versions;
+    this.printLines(`${procedure.id} runs the installed version ${own.installed}`);
+    if (Number(own.newest) > Number(own.present))
       this.printLines(
-        `version ${own?.newest} is installed too: holdfast db upgrade ${procedure.id} --to ${own?.newest}`,
+        `version ${own.newest} is installed too: holdfast db upgrade ${procedure.id} --to ${own.newest}`,
       );
     return { primary };
   }
