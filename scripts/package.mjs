@@ -183,7 +183,7 @@ function layOut(tree, { packages, bill, version, platform }) {
 }
 
 /** Libraries bundled into the agents, which have no package.json that lists them. */
-const AGENT_LIBRARIES = ['mongodb'];
+const AGENT_LIBRARIES = ['croner', 'mongodb'];
 
 /** Returns all third-party packages that are shipped, whether bundled or not. */
 function packagesInside() {

@@ -50,6 +50,8 @@ const JOBS: readonly SharedJob[] = [
       'resource-agents/shared/database/new-database.ts',
       'resource-agents/shared/database/set-aside.ts',
       'resource-agents/ocf/mariadb/staged-backup.ts',
+      'resource-agents/ocf/postgres/replaced-data.ts',
+      'resource-agents/ocf/postgres/staged-data.ts',
       'resource-agents/shared/mysql-family/rebuild.ts',
     ],
   },

@@ -140,7 +140,7 @@ export function mark(pgdata: string, name: string, status: 'ready' | 'done'): vo
   if (status === 'done') rmSync(statusFile(pgdata, name, 'ready'), { force: true });
 }
 
-function readyFiles(pgdata: string): string[] {
+export function readyFiles(pgdata: string): string[] {
   const names = unlessAbsent(() => readdirSync(join(pgdata, 'pg_wal/archive_status'))) ?? [];
   return names.filter((name) => name.endsWith('.ready')).map((name) => name.replace(/\.ready$/, ''));
 }

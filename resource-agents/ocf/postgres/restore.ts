@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, ReplicationBoard, unlessAbsent } from '@holdfast/agent-sdk';
 import type { RestoredData } from '@holdfast/replication';
@@ -7,7 +7,7 @@ import { configurationFile } from '../../shared/database/server-paths.ts';
 import { versionOf } from '../../shared/database/server-programs.ts';
 import { dataEntries, setAsideProblem } from '../../shared/database/set-aside.ts';
 import { serverProcesses } from '../../shared/processes/server-processes.ts';
-import { writeDuty } from './archive-duty.ts';
+import { mark, readyFiles, writeDuty } from './archive-duty.ts';
 import { changeSettings } from './auto-conf.ts';
 import { serverOptions } from './backups.ts';
 import { readControl, shutdownId } from './data-files.ts';
@@ -232,10 +232,8 @@ async function recover(
   }));
   for (const name of placeholders) rmSync(join(wal, name), { force: true });
   // The archive may have other content under the name of an earlier timeline's last file, and would refuse it for good.
-  const status = join(wal, 'archive_status');
   const own = historyName((await readControl(built)).timeline).slice(0, 8);
-  for (const name of readdirSync(status).filter((each) => each.endsWith('.ready') && !each.startsWith(own)))
-    renameSync(join(status, name), join(status, name.replace(/ready$/, 'done')));
+  for (const name of readyFiles(pgdata).filter((each) => !each.startsWith(own))) mark(pgdata, name, 'done');
   changeSettings(built, { ...NO_TARGET, recovery_target_action: undefined, restore_command: undefined });
   return result;
 }
