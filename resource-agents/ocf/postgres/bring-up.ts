@@ -30,6 +30,7 @@ import {
 import { createReplica } from './create-replica.ts';
 import { holdsForeignFiles, pgdataFullReason, readControl, removeForeignEntries } from './data-files.ts';
 import { replayInIsolation, STOP_TIMEOUT_MS } from './isolated-replay.ts';
+import { isBeingUpgraded } from './jobs.ts';
 import { expectLatePrimary } from './late-primary.ts';
 import {
   type DivergedWal,
@@ -51,6 +52,7 @@ import {
   replicationError,
   requireRewindPrivileges,
 } from './remote-primary.ts';
+import { followReplacement } from './replaced-data.ts';
 import {
   dropHalfRewound,
   isHalfRewound,
@@ -230,6 +232,8 @@ async function nextStep(
 ): Promise<Step> {
   const { record, node, primary } = view;
   const { pgdata } = context.parameters;
+  const replacement = await followReplacement(context, view);
+  if (replacement) return replacement.wait === undefined ? { kind: 'again' } : waiting(replacement.wait);
   // Only the operator ends this state, by restarting the instance.
   if (view.own?.hasLostCommits) return waiting(LOST_COMMITS);
   finishSetAside(pgdata);
@@ -251,8 +255,8 @@ async function nextStep(
     await view.board.setPromotionScore(undefined);
     return waiting(obstacle, RETRY_MS);
   }
-  if (mayResume && waitedMs < RESUME_MS && (await offerStoppedPrimary(context, view)))
-    return { kind: 'again' };
+  const isAwaited = waitedMs < RESUME_MS || record?.unfinished !== undefined || isBeingUpgraded(context);
+  if (mayResume && isAwaited && (await offerStoppedPrimary(context, view))) return { kind: 'again' };
   clearWaiting(context);
   const wasPrimary = !isStandby(context);
   if (repair || (wasPrimary && record !== undefined && record.primary !== node)) {

@@ -2,11 +2,12 @@ import { ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { resourceIdOf } from '@holdfast/model';
 import { missingFilesReason } from '../../shared/database/missing-files.ts';
 import { neverPromotedOf } from '../../shared/database/never-promoted.ts';
-import { type Peers, readPeers } from '../../shared/database/peers.ts';
+import { type Peer, type Peers, readPeers } from '../../shared/database/peers.ts';
 import { pendingProgram } from '../../shared/database/replaced-program.ts';
 import { homeOf, identityOf, versionOf } from '../../shared/database/server-programs.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { readDuty } from './archive-duty.ts';
+import { backupWarnings } from './backup-schedule.ts';
 import { pgdataFullReason, readControl } from './data-files.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
@@ -146,7 +147,11 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
   const voiding = voidingSettings(context, facts.recovery ? { ...facts, commits: [] } : facts);
   const paused = facts.paused ? 'WAL replay is paused' : undefined;
   const missing = missingFilesReason(context.parameters.pgdata);
-  const warnings = [...warningsOf(context, facts), ...sharedWarnings(context)];
+  const warnings = [
+    ...warningsOf(context, facts),
+    ...(facts.recovery ? [] : backupWarnings(context, facts)),
+    ...sharedWarnings(context),
+  ];
   const warning = [missing ?? pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)]
     .flat()
     .join('; ');
@@ -252,7 +257,7 @@ export function connectionTo(
     user,
     application_name: standbyName(context, own),
     ...KEEPALIVES,
-    ...(tls && DEMANDS[tls]),
+    ...tlsDemands(tls),
     // These are the defaults. A server that was started by hand may have root's HOME, which it must not even search.
     ...(tls &&
       home && {
@@ -264,6 +269,11 @@ export function connectionTo(
     ([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`,
   );
   return `${quoted.join(' ')} ${conninfo}`.trim();
+}
+
+/** Returns the connection parameters with which a client demands all the protection that a server offers. */
+export function tlsDemands(tls: Peer['tls']): Readonly<Record<string, string>> {
+  return tls ? DEMANDS[tls] : {};
 }
 
 /** Returns `HOST:PORT` of a node's server, assuming that it uses the same port as the local one. */

@@ -8,6 +8,7 @@ import {
   ReplicationBoard,
   type replication,
 } from '@holdfast/agent-sdk';
+import { isOtherDatabase } from '@holdfast/replication';
 import { refreshNeverPromoted } from '../../shared/database/never-promoted.ts';
 import { directoryState } from '../../shared/database/new-database.ts';
 import { readPeers } from '../../shared/database/peers.ts';
@@ -17,21 +18,25 @@ import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { saveParameters } from '../../shared/processes/background-context.ts';
 import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
+import { beginBackupIfDue } from './backup-schedule.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, publishReport, readClusterView, standbyName } from './cluster-view.ts';
 import { readControl, shutdownId } from './data-files.ts';
 import { examineFitnessIfDue } from './fitness.ts';
 import { IdleServer } from './idle-server.ts';
 import { hazardsOf, inspect } from './inspect.ts';
+import { stopJobs } from './jobs.ts';
 import { mayHaveLocalData } from './local-data.ts';
 import { type Context, ownNode, PARAMETERS } from './parameters.ts';
 import { promoteStandby } from './promote-standby.ts';
+import { publishReadability, withdrawReadability } from './read-attribute.ts';
 import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
 import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
 import { recoverySettings } from './recovery-target.ts';
 import { rehearseIfDue } from './rehearsal-facts.ts';
 import { honorReinitRequest } from './reinit.ts';
 import { reloadServer } from './reload-server.ts';
+import { runsReplacedData } from './replaced-data.ts';
 import { ensureReplicationRole } from './roles.ts';
 import { announcePeer, notePeers } from './secure-replication.ts';
 import { becomeStandby, isStandby, readServerStatus, refusalIn, type ServerStatus } from './server-status.ts';
@@ -89,6 +94,7 @@ export const postgres = defineAgent({
     const idle = isRecurring(context) ? new IdleServer(context) : undefined;
     if (idle?.state) return idle.state;
     const isBringingUp = bringUpProcess(context).find() !== undefined;
+    if (isBringingUp && idle) await bestEffort(context, () => publishReadability(context));
     if (isBringingUp) return 'running';
     if (postmasterPid(pgdata) === undefined) {
       const failure = failureOfBringUp(context);
@@ -116,13 +122,16 @@ export const postgres = defineAgent({
     if (typeof facts === 'string') {
       if (isRecurring(context)) await applyShared(context, false);
       if (isRecurring(context)) await reportUnverified(context, facts);
+      if (isRecurring(context)) await bestEffort(context, () => publishReadability(context));
       return isStandby(context) ? 'running' : 'promoted';
     }
     if (idle) await bestEffort(context, () => reconcile(context, facts, idle));
+    if (idle) await bestEffort(context, () => publishReadability(context));
     return facts.recovery ? 'running' : 'promoted';
   },
 
   async start(context) {
+    await bestEffort(context, () => withdrawReadability(context));
     await honorReinitRequest(context);
     await bestEffort(context, async () => {
       await announcePeer(context, { node: await ownNode(context), peers: await readPeers(context) });
@@ -147,6 +156,7 @@ export const postgres = defineAgent({
 
   async stop(context) {
     const keepsScore = restartsAsPrimary(context);
+    await stopJobs(context);
     await stopBringUp(context);
     await stopPostgres(context);
     await bestEffort(context, async () => {
@@ -228,6 +238,7 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | string>
 
 async function reconcile(context: Context, found: ServerStatus, idle: IdleServer): Promise<void> {
   const view = await readClusterView(context);
+  if (runsReplacedData(context, view, found)) return startBringUp(context);
   // Without a primary, a promotion is waiting for this monitor's report.
   const hasTime = !found.recovery || view.primary !== undefined;
   if (hasTime) await bestEffort(context, () => notePeers(context, view, found));
@@ -246,6 +257,7 @@ async function reconcile(context: Context, found: ServerStatus, idle: IdleServer
     examineFitnessIfDue(context, view, facts),
     facts.recovery && refreshNeverPromoted(context),
   ]);
+  await beginBackupIfDue(context, view, facts, rehearsed);
   if (isExamined) idle.remember(view, facts, rehearsed);
 }
 
@@ -286,6 +298,8 @@ async function reportCleanShutdown(context: Context, isArchiving: boolean): Prom
   const stopped = hasCrashed || isStandby(context) ? undefined : await cleanShutdownOf(context, isArchiving);
   if (!stopped) return;
   const { board, record, node } = await readClusterView(context);
+  // The database of a new installation must stay as it is, or it could not be shown to be unused.
+  if (record && stopped.report.position && isOtherDatabase(stopped.report.position, record)) return;
   const noted = record &&
     isRecordedPrimary(record, { ...stopped.report, node }) && {
       ...record,

@@ -17,10 +17,11 @@ import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import { type ClusterView, connectionTo } from './cluster-view.ts';
 import { isMountPoint, pgdataFullReason } from './data-files.ts';
 import { fitnessOf } from './fitness.ts';
+import { jobState } from './jobs.ts';
 import { lastBackup } from './last-backup.ts';
 import { recentLocalData } from './local-data.ts';
 import { outsideStandbys } from './outside-standbys.ts';
-import type { Context } from './parameters.ts';
+import { adminRole, type Context } from './parameters.ts';
 import { examinePeers, peersOf } from './peer-connections.ts';
 import { missingRewindPrivileges, replicationError, tablespacesOfPrimary } from './remote-primary.ts';
 import { sha256 } from './roles.ts';
@@ -32,10 +33,11 @@ const NOT_COPIED = /^(pg_wal|pg_replslot|pgsql_tmp.*)$/;
 /** The pauses between two examinations of this node, and of its connections to the others, while nothing changes. */
 const STEADY_SECONDS = { local: 50, peers: 80, backup: 60 };
 /** A digest of the rules that admit clients over TCP. Those for replication are tested with real connections. */
-const accessRulesQuery = (replicator: string) => `select left(encode(sha256(convert_to(coalesce(string_agg(
+const accessRulesQuery = (context: Context) => `select left(encode(sha256(convert_to(coalesce(string_agg(
     row(type, database, user_name, address, netmask, auth_method)::text, ' ' order by line_number), ''), 'UTF8')), 'hex'), 8)
   from pg_hba_file_rules where type <> 'local' and database <> '{replication}'
-    and (user_name <> array[${text(replicator)}] or address = 'all')`;
+    and (user_name <> array[${text(context.parameters.replication_user)}] or address = 'all')
+    and user_name <> array[${text(adminRole(context))}]`;
 
 /** A repair must wait for something that happens on another node. The data is unchanged. */
 export class PostponedError extends AgentError {}
@@ -82,7 +84,13 @@ async function costlyFacts(
   const key = JSON.stringify([status.system, bindir, user, sha256(hba).toString('hex')]);
   const peerKey = JSON.stringify([key, hosts, conninfo, view.primary?.node, peersOf(view)]);
   const { archiveCommand, system } = status;
-  const backups = { path: `${path}-backup`, key: sha256(archiveCommand).toString('hex'), isUrgent };
+  const backupKey = [
+    archiveCommand,
+    system,
+    context.parameters.backup_schedule,
+    jobState(context, 'backup')?.atMs,
+  ].join();
+  const backups = { path: `${path}-backup`, key: sha256(backupKey).toString('hex'), isUrgent };
   const [backup, local, peers, localData] = await Promise.all([
     status.recovery || archiveCommand === ''
       ? {}
@@ -133,8 +141,7 @@ async function examine(context: Context, status: ServerStatus | undefined): Prom
   try {
     const privileges =
       status && (await missingRewindPrivileges(context, (sql) => monitorQuery(context, sql)));
-    const accessRules =
-      status && (await monitorQuery(context, accessRulesQuery(context.parameters.replication_user)));
+    const accessRules = status && (await monitorQuery(context, accessRulesQuery(context)));
     const programs = ['pg_rewind', 'pg_waldump'].map((name) =>
       missingProgram(programDirectory(context), name),
     );

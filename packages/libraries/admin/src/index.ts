@@ -56,23 +56,45 @@ export { statementText } from './configuration/statement-text.ts';
 export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { clusterTimeMs } from './configuration/timed-edit.ts';
+export { planBackups, presentBackups, setUpBackups, takeBackup } from './database/backups.ts';
 export { acceptance } from './database/change-costs.ts';
-export { changeShared, pendingSettings, repairSettings, requireShared } from './database/change-shared.ts';
+export {
+  changeShared,
+  pendingSettings,
+  repairSettings,
+  requireShared,
+  sharingProblem,
+} from './database/change-shared.ts';
 export { checkDatabase, type DatabaseCheck, formatDatabaseCheck } from './database/check-database.ts';
 export { createDatabase } from './database/create-database.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';
 export { displayedDatabases } from './database/displayed-databases.ts';
 export { type DatabaseLine, describeDatabase, formatDatabase } from './database/format-database-status.ts';
+export { applyUpgrade, finishUpgrade, isUpgradeUnderWay, planUpgrade } from './database/major-upgrade.ts';
+export { planMinorUpgrade, runMinorUpgrade } from './database/minor-upgrade.ts';
 export { poolerInstructions } from './database/pooler-instructions.ts';
 export {
   type DatabaseView,
   databaseAsJson,
   parametersOf,
+  postgresResources,
   readDatabases,
   valueIn,
 } from './database/read-databases.ts';
+export {
+  deleteDatabase,
+  finishRemoval,
+  planRemoval,
+  type RemovedDatabase,
+  unfinishedRemovals,
+} from './database/remove-database.ts';
 export { reinitReplica } from './database/restart-instance.ts';
+export {
+  applyRestore,
+  finishRestore,
+  prepareRestore,
+} from './database/restore-database.ts';
 export {
   describeStep,
   planRestart,
@@ -81,6 +103,7 @@ export {
 } from './database/rolling-restart.ts';
 export {
   type Credentials,
+  checkNodes,
   connectionString,
   generatePassword,
   handOutLogin,

@@ -26,6 +26,12 @@ export const READING_SETUP_STEPS = [
   'verify',
   'pending',
   'local-data',
+  'check-release',
+  'check-backups',
+  'check-restore',
+  'check-upgrade',
+  'versions',
+  'job',
 ] as const;
 
 /**

@@ -5,6 +5,7 @@ export { catchUpProblem } from './catch-up.ts';
 export * from './checkpoint-request.ts';
 export * from './current-costs.ts';
 export * from './data-position.ts';
+export * from './database-jobs.ts';
 export * from './drbd/drbd-fencing.ts';
 export * from './drbd/drbd-output.ts';
 export * from './drbd/drbd-resources.ts';
@@ -19,6 +20,7 @@ export {
 } from './local-data.ts';
 export * from './planned-costs.ts';
 export * from './promotion-choice.ts';
+export * from './read-problem.ts';
 export * from './recorded-position.ts';
 export * from './rehearsal.ts';
 export * from './reinit-request.ts';

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import type { StatusReport } from '@holdfast/client';
 import {
   type ConfigurationDraft,
@@ -5,23 +6,32 @@ import {
   readStatements,
   setResourceValue,
 } from '@holdfast/formats';
-import { DELETION_PROTECTION, HoldfastError, resourceValues } from '@holdfast/model';
+import { type ClusterInformation, DELETION_PROTECTION, HoldfastError, resourceValues } from '@holdfast/model';
 import type { HostSurvey } from '@holdfast/replication';
 import { type CommitOptions, editConfiguration } from '../configuration/edit-configuration.ts';
 import { refuseAddressConflict, restrictToNodes } from '../example/place-in-cluster.ts';
-import { nodesOf } from '../status/resource-state.ts';
+import { missingPart, stoppedAddress, troubleIn } from './complete-database.ts';
 import { type CreationPlan, planCreation } from './creation-plan.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import { type DatabaseState, readCluster } from './database-state.ts';
-import { generatePassword, nodesIn, problemsIn, runOnNodes } from './setup-steps.ts';
+import { addReadAddress, readAddressId } from './read-address.ts';
+import { parametersOf, postgresResources, readDatabases } from './read-databases.ts';
+import { unfinishedRemovals } from './remove-database.ts';
+import { generatePassword, nodesIn, problemsIn, runOnNodes, type StepParameters } from './setup-steps.ts';
+
+const USUAL_PORT = 5432;
 
 export interface CreationOptions {
   readonly address: string;
+  /** The address for readers. It can be added to an existing database. */
+  readonly readAddress: string | undefined;
   /** @default every node that can run resources */
   readonly nodes: readonly string[] | undefined;
   /** The addresses from which clients may log in, as pg_hba.conf writes them. @default the nodes' subnets */
   readonly clients: readonly string[] | undefined;
   readonly directory: string | undefined;
+  /** @default 5432, or the next port that no database of the cluster has */
+  readonly port: number | undefined;
   /** The replication mode. The cluster requires it with fewer than three nodes. */
   readonly synchronous: string | undefined;
   /** The node whose server is kept. */
@@ -48,12 +58,19 @@ export async function createDatabase(
   const unknown = nodes.find((each) => !members.includes(each));
   if (unknown !== undefined) throw procedure.refusal(`${unknown} is not a node that can run resources`);
   if (parameter('replication_password') === undefined) {
+    const [removed] = unfinishedRemovals(information.configuration);
+    if (removed !== undefined)
+      throw procedure.refusal(`the removal of ${removed} is not finished: run holdfast db remove ${removed}`);
     if (status.resources.some((each) => each.id === id))
       throw procedure.refusal(`the resource ${id} exists, and was not made by this command`);
-    await configure(procedure, { ...options, nodes }, status, members);
+    const place = placeBeside(procedure, information, { ...options, nodes });
+    await configure(procedure, { ...options, nodes, place }, status, members);
   } else {
+    const readAddress = parameter('ip', readAddressId(id));
     const differences = {
       '--address': parameter('ip', `${id}-address`) !== options.address,
+      '--read-address':
+        options.readAddress !== undefined && (readAddress ?? options.readAddress) !== options.readAddress,
       '--directory': options.directory !== undefined && options.directory !== parameter('pgdata'),
       '--synchronous':
         options.synchronous !== undefined && options.synchronous !== (parameter('synchronous') ?? 'strict'),
@@ -63,6 +80,11 @@ export async function createDatabase(
     const [option] = Object.entries(differences).find(([, differs]) => differs) ?? [];
     if (option !== undefined) throw procedure.refusal(`${id} exists, with another value of ${option}`);
     log(`${id} is configured already`);
+    const address = readAddress === undefined ? options.readAddress : undefined;
+    if (address !== undefined) {
+      log(`adding the address ${address} for readers`);
+      await editConfiguration(client, (draft) => addReadAddress(draft, { id, address }), options.commit);
+    }
   }
   if (options.commit.dryRun) return undefined;
   const { primary } = await procedure.step('the first promotion', {
@@ -70,35 +92,69 @@ export async function createDatabase(
   });
   log(`${primary} is the primary; waiting for the replicas`);
   return procedure.step('building the replicas', {
-    missing: (now) => now.obstacle ?? missingPart(now, nodes),
+    missing: (now) =>
+      now.obstacle ??
+      missingPart(now, nodes) ??
+      (options.readAddress && stoppedAddress(now, readAddressId(id))),
   });
+}
+
+/** Returns the arguments of a survey that keep a further database out of the way of those on its nodes. */
+function placeBeside(
+  procedure: DatabaseProcedure,
+  information: ClusterInformation,
+  { nodes, directory, port, adopted }: CreationOptions & { readonly nodes: readonly string[] },
+): StepParameters {
+  const others = postgresResources(information.configuration).filter(
+    (id) => nodesIn(parametersOf(information, id)('hosts'))?.some((each) => nodes.includes(each)) ?? true,
+  );
+  const owner =
+    directory &&
+    others.find((id) => resolve(parametersOf(information, id)('pgdata') ?? '/') === resolve(directory));
+  if (owner)
+    throw procedure.refusal(`${directory} is the data directory of ${owner}: choose another --directory`);
+  if (others.length > 0 && adopted !== undefined && !directory)
+    throw procedure.refusal(
+      `the nodes run ${others.join(', ')}: name the data directory to adopt with --directory`,
+    );
+  const taken = readDatabases(information, Date.now())
+    .filter(({ id }) => others.includes(id))
+    .flatMap(({ copies }) => copies.map(({ address = '' }) => Number(address.split(':').at(-1))));
+  // A database that is stopped reports no port, and most likely has one of the first.
+  const free = Math.max(USUAL_PORT + others.length, ...taken.map((each) => each + 1));
+  // The package's own directory has one of these names, and may be that of another database.
+  return {
+    port: String(port ?? free),
+    ...(directory
+      ? { pgdata: directory }
+      : others.length > 0 && {
+          name: /^(main|data)$/.test(procedure.id) ? `${procedure.id}-db` : procedure.id,
+        }),
+  };
 }
 
 async function configure(
   procedure: DatabaseProcedure,
-  options: CreationOptions & { readonly nodes: readonly string[] },
+  options: CreationOptions & { readonly nodes: readonly string[]; readonly place: StepParameters },
   status: StatusReport,
   members: readonly string[],
 ): Promise<void> {
   const { client, id, log } = procedure;
-  const { nodes, directory, commit } = options;
+  const { nodes, place, commit } = options;
   if (nodes.length < 2) throw procedure.refusal('a replicated database needs at least two nodes');
   const idle = status.nodes.find(
     (each) => nodes.includes(each.name) && (each.state !== 'online' || each.standby || each.maintenance),
   );
   if (idle) throw procedure.refusal(`${idle.name} is not online, or is in standby or maintenance`);
   log(`checking ${nodes.join(', ')}`);
-  const surveys = await runOnNodes<HostSurvey>(
-    procedure,
-    nodes,
-    'survey',
-    directory ? { pgdata: directory } : {},
-  );
+  const surveys = await runOnNodes<HostSurvey>(procedure, nodes, 'survey', place);
   const hosts = new Map(
     surveys.flatMap((each) => (each.problem === undefined ? [[each.node, each.value] as const] : [])),
   );
   const plan = problemsIn(surveys) ?? planCreation(hosts, options.adopted);
   if (typeof plan === 'string') throw procedure.refusal(plan);
+  if (options.port !== undefined && String(options.port) !== plan.port)
+    throw procedure.refusal(`the configuration of ${plan.directory} sets the port ${plan.port}`);
   const edit = editFor(id, plan, options, status, members);
   const { warnings } = await editConfiguration(client, edit, { dryRun: true });
   for (const each of [...plan.warnings, ...warnings]) commit.warn?.(each);
@@ -107,6 +163,7 @@ async function configure(
   if (commit.dryRun) return;
   const parameters = {
     pgdata: plan.directory,
+    port: plan.port,
     source: plan.source,
     adopts: String(options.adopted !== undefined),
   };
@@ -139,6 +196,7 @@ function editFor(
   plan: CreationPlan,
   {
     address,
+    readAddress,
     nodes,
     adopted,
     synchronous,
@@ -181,26 +239,10 @@ order ${id}-primary-first inf: ${id}s:promote ${id}-address:start`;
       setResourceValue(draft, `${id}-address`, 'params', 'ip', address);
       for (const [name, value] of Object.entries(parameters))
         if (value) setResourceValue(draft, id, 'params', name, value);
+      if (readAddress !== undefined) addReadAddress(draft, { id, address: readAddress });
     });
 }
 
 function ruleFor(network: string): string {
   return `host all all ${network} scram-sha-256`;
-}
-
-function troubleIn(state: DatabaseState, nodes: readonly string[]): string | undefined {
-  const [failure] = nodes.flatMap((node) => state.failuresOn(node));
-  return failure && `${failure.operation} failed on ${failure.node}: ${failure.exitReason ?? failure.rcCode}`;
-}
-
-function missingPart(state: DatabaseState, nodes: readonly string[]): string | undefined {
-  const replicas = nodes.filter((node) => node !== state.primary);
-  const problem = replicas.map((node) => state.replicaProblem(node)).find(Boolean);
-  if (problem !== undefined) return troubleIn(state, nodes) ?? problem;
-  const uncounted = replicas.find((node) => !state.isCounted(node));
-  if (uncounted !== undefined) return `commits do not wait for ${uncounted} yet`;
-  const address = `${state.id}-address`;
-  if (nodesOf(state.status, address).join() === state.primary) return undefined;
-  const failure = state.status.failures.find(({ resource }) => resource === address);
-  return `${address} is not running${failure?.exitReason ? `: ${failure.exitReason}` : ''}`;
 }
