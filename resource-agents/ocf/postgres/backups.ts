@@ -1,13 +1,15 @@
 import { resolve } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { type BackupSurvey, pgbackrestIn } from '@holdfast/replication';
+import type { RehearsalFacts } from '../../shared/database/rehearsal.ts';
 import { allGroups, identityOf } from '../../shared/database/server-programs.ts';
-import { scheduleProblem } from './backup-schedule.ts';
+import { nextBackupMs, scheduleProblem } from './backup-schedule.ts';
+import type { ClusterView } from './cluster-view.ts';
 import { COPY_MS, readControl } from './data-files.ts';
-import type { Progress } from './jobs.ts';
+import { isRunning, jobState, type Progress, startJob, stopJob } from './jobs.ts';
 import { argumentOf, type Context } from './parameters.ts';
 import { archiveCommandOf, backupsOf, isStanzaOf, Repository } from './pgbackrest.ts';
-import { localEndpoint, query } from './server-status.ts';
+import { localEndpoint, query, type ServerStatus } from './server-status.ts';
 import { readOrigin } from './staged-data.ts';
 
 /** Looks into the repository of the argument `command`, or else of the server's own. @throws AgentError */
@@ -68,4 +70,33 @@ export function serverOptions(context: Context): string[] {
     `--pg1-port=${port}`,
     `--pg1-socket-path=${socket}`,
   ];
+}
+
+/** The pause after a failed backup, unless the next one is due earlier. */
+const RETRY_MS = 15 * 60_000;
+
+/**
+ * Begins a backup in the primary's monitor when the repository's last one is older than the last scheduled time. A new
+ * primary thus makes up what its predecessor has missed, and a new host needs no timer.
+ */
+export async function beginBackupIfDue(
+  context: Context,
+  { node, record, reports }: ClusterView,
+  { recovery, archiveCommand }: ServerStatus,
+  { lastBackupAtMs }: RehearsalFacts,
+): Promise<void> {
+  if (recovery || record?.primary !== node || !pgbackrestIn(archiveCommand)) return;
+  const state = jobState(context, 'backup');
+  if (isRunning(state)) return;
+  const failedAtMs = state?.problem === undefined ? undefined : state.atMs;
+  // Another primary has taken a backup since then.
+  if (failedAtMs !== undefined && (lastBackupAtMs ?? 0) > failedAtMs) return stopJob(context, 'backup');
+  // After an upgrade, the commits may be waiting for a replica, which a backup would slow down.
+  if (lastBackupAtMs === undefined && reports.some(({ role }) => role === 'building' || role === 'empty'))
+    return;
+  const nextMs = nextBackupMs(context, Math.max(lastBackupAtMs ?? 0, state?.atMs ?? 0));
+  if (nextMs === undefined || context.meta('hands_off') === 'true') return;
+  if (Date.now() < Math.min(nextMs, (failedAtMs ?? Infinity) + RETRY_MS)) return;
+  await stopJob(context, 'backup');
+  await startJob(context, 'backup', 'scheduled');
 }

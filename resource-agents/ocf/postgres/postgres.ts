@@ -18,7 +18,7 @@ import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { saveParameters } from '../../shared/processes/background-context.ts';
 import { failWhileRunning, postmasterPid, serverProcesses } from '../../shared/processes/server-processes.ts';
 import { changeSettings } from './auto-conf.ts';
-import { beginBackupIfDue } from './backup-schedule.ts';
+import { beginBackupIfDue } from './backups.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
 import { isRecordedPrimary, publishReport, readClusterView, standbyName } from './cluster-view.ts';
 import { readControl, shutdownId } from './data-files.ts';

@@ -2,8 +2,8 @@ import { resourceValue, setResourceValue } from '@holdfast/formats';
 import { editConfiguration } from '../configuration/edit-configuration.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
-import { parametersOf } from './read-databases.ts';
-import { nodesIn, problemsIn, runOnNodes, type StepOutcome } from './setup-steps.ts';
+import { nodesIn, parametersOf } from './read-databases.ts';
+import { problemsIn, runOnNodes, type StepOutcome } from './setup-steps.ts';
 
 /** A parameter of the agent from which it writes the configuration files of every node. */
 export type SharedParameter = 'settings' | 'hba' | 'replication_password';

@@ -15,9 +15,9 @@ import { type CreationPlan, planCreation } from './creation-plan.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import { type DatabaseState, readCluster } from './database-state.ts';
 import { addReadAddress, readAddressId } from './read-address.ts';
-import { parametersOf, postgresResources, readDatabases } from './read-databases.ts';
+import { nodesIn, parametersOf, postgresResources, readDatabases } from './read-databases.ts';
 import { unfinishedRemovals } from './remove-database.ts';
-import { generatePassword, nodesIn, problemsIn, runOnNodes, type StepParameters } from './setup-steps.ts';
+import { generatePassword, problemsIn, runOnNodes, type StepParameters } from './setup-steps.ts';
 
 const USUAL_PORT = 5432;
 

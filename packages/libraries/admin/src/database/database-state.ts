@@ -5,8 +5,7 @@ import { noLeaderError } from '@holdfast/protocol';
 import { type CopyReport, catchUpProblem, type ReplicationRecord } from '@holdfast/replication';
 import { awaitReports } from '../configuration/change-preview.ts';
 import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
-import { parametersOf, readDatabases, valueIn } from './read-databases.ts';
-import { nodesIn } from './setup-steps.ts';
+import { nodesIn, parametersOf, readDatabases, valueIn } from './read-databases.ts';
 
 /** One replicated database at one moment, as its agents and the policy engine see it. */
 export class DatabaseState {

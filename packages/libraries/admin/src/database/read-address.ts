@@ -1,6 +1,8 @@
 import { type ConfigurationDraft, readStatements, setResourceValue } from '@holdfast/formats';
 import { refuseAddressConflict } from '../example/place-in-cluster.ts';
 
+const REPLICA_SCORE = 1000;
+
 export function readAddressId(id: string): string {
   return `${id}-read-address`;
 }
@@ -19,7 +21,7 @@ primitive ${resource} ocf:holdfast:vip meta critical=false resource-stickiness=1
 colocation ${resource}-with-server inf: ${resource} ${id}s
 location ${resource}-nodes ${resource} \\
   rule -inf: not_defined ${attribute} or ${attribute} eq none \\
-  rule 1000: ${attribute} eq replica`;
+  rule ${REPLICA_SCORE}: ${attribute} eq replica`;
   refuseAddressConflict(draft, () => {
     draft.update(readStatements(statements, { source: id }), 'create');
     setResourceValue(draft, resource, 'params', 'ip', address);

@@ -179,3 +179,8 @@ function databaseOfPgsql(
     safeToLose: !primary ? [] : hasSyncStandby ? [primary.node, ...others] : others,
   };
 }
+
+/** Returns the nodes that the agent's parameter `hosts` names, or undefined if it names none. */
+export function nodesIn(hosts: string | undefined): string[] | undefined {
+  return hosts?.match(/[^\s=]+(?==)/g) ?? undefined;
+}

@@ -77,11 +77,6 @@ export function problemsIn(outcomes: readonly StepOutcome<unknown>[]): string | 
   return texts.join('; ') || undefined;
 }
 
-/** Returns the nodes that the agent's parameter `hosts` names, or undefined if it names none. */
-export function nodesIn(hosts: string | undefined): string[] | undefined {
-  return hosts?.match(/[^\s=]+(?==)/g) ?? undefined;
-}
-
 /** Returns a password that needs no quoting in a URL, a shell or a configuration file. */
 export function generatePassword(): string {
   return randomBytes(16).toString('hex');
