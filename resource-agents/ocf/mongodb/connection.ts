@@ -48,8 +48,12 @@ export async function withServer<T>(
       const result = await request(last.client, timeoutMs, use);
       kept.set(url, last);
       return result;
-    } catch {
-      // The server may have been restarted, so only a new connection shows its state.
+    } catch (error) {
+      // The server may have been restarted, so only a new connection shows its state, if any time is left for one.
+      if (error instanceof NoResponseError && error.timedOut) {
+        close(last.client);
+        throw error;
+      }
     }
   }
   if (last) close(last.client);
