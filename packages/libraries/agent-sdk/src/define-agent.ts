@@ -32,8 +32,8 @@ export interface Agent<P extends Parameters = Parameters> {
    */
   readonly pidFile?: string;
   /**
-   * Whether a process stays loaded and runs one action after another, which saves the startup of Node.js. An action must
-   * then not depend on what another has left in a module's variables. @default false
+   * Whether a process stays loaded and runs one action after another, which saves the startup of Node.js. An action
+   * must then not depend on what another has left in a module's variables. @default false
    */
   readonly resident?: boolean;
   /** Whether a monitor may leave connections, timers and client programs open for the next one. @default false */

@@ -103,7 +103,7 @@ function watchLeftovers(mayKeepClients: boolean): () => Promise<boolean> {
   };
 }
 
-/** Returns a function that lists at least the processes started since this call. Listing all is the cost of a monitor. */
+/** Returns a function that lists at least the processes started since this call. Listing all costs a whole monitor. */
 function watchPids(): () => number[] {
   const lastPid = () => Number(attempt(() => readFileSync('/proc/sys/kernel/ns_last_pid', 'utf8')));
   const [before, beganMs] = [lastPid(), performance.now()];

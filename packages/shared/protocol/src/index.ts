@@ -1,6 +1,6 @@
 /** @holdfast/protocol: peer messages, control API types and their encodings. See README.md. */
 
-export * from './agent-process.ts';
+export * from './agent-residence.ts';
 export { errorResponse, httpStatus, responseValue } from './api-error.ts';
 export * from './audit-action.ts';
 export type * from './author.ts';

@@ -279,7 +279,7 @@ export class HostAgentRunner implements AgentRunner {
     else this.#spawn(entry, remainingMs(entry));
   }
 
-  /** A trace is for debugging, and shows the agent as any cluster manager runs it. */
+  /** A trace is for debugging, and shows the agent as other cluster managers run it. */
   #isResident(run: AgentRun): boolean {
     if (run.class !== 'ocf' || run.operation === 'meta-data' || run.attributes.trace_ra !== undefined)
       return false;

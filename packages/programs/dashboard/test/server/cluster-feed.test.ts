@@ -57,11 +57,12 @@ it('switches to the next node when one goes down, and reports when none is left'
 
 it('fetches the day and the week once during a burst of events, not once per event', async () => {
   const socket = join(directory, 'busy');
+  const history = { events: [], heard: ['n1'], unheard: [] };
   let historyRequests = 0;
   const member = createServer((request, response) => {
     if (request.url !== '/v1/watch') {
       if (request.url?.startsWith('/v1/history')) historyRequests += 1;
-      setTimeout(() => response.writeHead(200).end('{"ok":true,"value":{"events":[]}}'), 200);
+      setTimeout(() => response.writeHead(200).end(JSON.stringify({ ok: true, value: history })), 200);
       return;
     }
     response.writeHead(200, { 'content-type': 'text/event-stream' });

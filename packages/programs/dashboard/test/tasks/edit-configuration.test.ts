@@ -35,15 +35,15 @@ async function open(permissions?: readonly Permission[]) {
     let committed = body;
     if (route.endsWith('/status')) return sampleStatus();
     if (route.endsWith('/agents')) return { node: 'n1', missing: [], descriptions: [] };
-    if (user && !route.endsWith('/preview')) {
+    if (user) {
       const { operations } = changeFromJson((body as { change: unknown }).change);
       const verdict = evaluateAccess(configuration, user, { kind: 'change', operations });
       if (verdict.kind === 'refused')
         throw new HoldfastError('ACCESS_DENIED', { user: 'bob', problem: verdict.problem });
       committed = verdict;
     }
-    if (!route.endsWith('/preview') && !(body as { dryRun?: boolean }).dryRun)
-      commits.push(JSON.stringify(committed));
+    if ((body as { dryRun?: boolean }).dryRun) return { warnings: [], plan: { steps: [] } };
+    commits.push(JSON.stringify(committed));
     return null;
   };
   const client = new ControlClient({ answer });
