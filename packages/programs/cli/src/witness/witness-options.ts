@@ -1,6 +1,7 @@
 import type { StoreTrialRequest } from '@holdfast/client';
-import { type ConfigurationDraft, findInBlocks, setInBlocks } from '@holdfast/formats';
+import { type ConfigurationDraft, findInBlocks } from '@holdfast/formats';
 import type { Configuration } from '@holdfast/model';
+import { setOptions } from '../command/set-options.ts';
 
 /** The cluster options that configure the object store of the witness object, by field. */
 const OPTIONS = {
@@ -20,20 +21,5 @@ export function configuredObjectStore({ options }: Configuration): StoreTrialReq
 
 /** Replaces all object store options, including the access key. Removes them if `store` is undefined. */
 export function setObjectStore(draft: ConfigurationDraft, store: StoreTrialRequest | undefined): void {
-  for (const statement of draft.objects()) {
-    if (statement.kind !== 'options') continue;
-    let blocks: readonly (typeof statement.block)[] = [statement.block];
-    for (const [, name] of NAMES) blocks = setInBlocks(blocks, name, null);
-    const [block] = blocks;
-    if (block === undefined) draft.delete([statement.block.id ?? '']);
-    else if (block.pairs.length < statement.block.pairs.length) draft.replace({ ...statement, block });
-  }
-  if (store === undefined) return;
-  const pairs = NAMES.flatMap(([part, name]) =>
-    store[part] === undefined ? [] : [{ name, value: store[part] }],
-  );
-  draft.put({
-    statement: { kind: 'options', block: { rules: [], pairs } },
-    position: { line: 1, column: 1 },
-  });
+  setOptions(draft, Object.fromEntries(NAMES.map(([part, name]) => [name, store?.[part]])));
 }
