@@ -36,5 +36,5 @@ export { readUnits, risksAmong, unitRisks } from './systemd/unit-risks.ts';
 export { servingUnits } from './systemd/unit-verdict.ts';
 export { wantedUnits } from './systemd/wanted-units.ts';
 export { workingParts } from './systemd/wrapper-unit.ts';
-export { LinuxWatchdog } from './watchdog/linux-watchdog.ts';
+export { type HostWatchdog, LinuxWatchdog } from './watchdog/linux-watchdog.ts';
 export { NoWatchdog } from './watchdog/no-watchdog.ts';

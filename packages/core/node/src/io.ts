@@ -1,6 +1,11 @@
 import type { WitnessResponse } from '@holdfast/cluster-state';
 import type { Pledge, WitnessObject } from '@holdfast/consensus';
-import type { ClusterInformation, HoldfastError, RevisionedConfiguration } from '@holdfast/model';
+import type {
+  ClusterInformation,
+  HoldfastError,
+  RevisionedConfiguration,
+  WatchdogKind,
+} from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/planning';
 import type {
   AgentResult,
@@ -133,7 +138,12 @@ export type NodeOutput =
       readonly input: ClusterInformation;
       readonly lost: string | null;
     }
-  | { readonly kind: 'watchdog'; readonly action: 'arm' | 'pet' | 'disarm'; readonly timeoutMs?: number }
+  | {
+      readonly kind: 'watchdog';
+      readonly action: 'arm' | 'pet' | 'disarm';
+      readonly timeoutMs?: number;
+      readonly weakest?: WatchdogKind;
+    }
   | { readonly kind: 'witnessObject'; readonly question: WitnessRequest }
   /** Names the other of two voters, whose host may have to be probed. Null: there is none. */
   | { readonly kind: 'watchPeer'; readonly watch: PeerWatch | null }

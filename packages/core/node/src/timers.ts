@@ -27,6 +27,7 @@ export type TimerName =
   | 'stop without quorum'
   | 'ticket expiry'
   | 'watchdog feeding'
+  | 'watchdog search'
   | 'end of maintenance'
   // Fencing and ties.
   | 'fence agents'

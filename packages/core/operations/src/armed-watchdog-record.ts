@@ -1,18 +1,25 @@
+import type { WatchdogKind } from '@holdfast/model';
 import type { StoreOperation } from '@holdfast/ports';
 
 const KEY = 'watchdog-armed';
 
-interface ArmedWatchdog {
-  readonly bootId: string;
+/** What a node asks of its host's watchdog. */
+export interface WatchdogRequest {
   readonly timeoutMs: number;
+  /** Absent for the device in the node's settings. */
+  readonly weakest?: WatchdogKind;
+}
+
+interface ArmedWatchdog extends WatchdogRequest {
+  readonly bootId: string;
 }
 
 /** Persists that this host's watchdog is running, because the device outlives a daemon that is killed. */
 export class ArmedWatchdogRecord {
   readonly #bootId: string;
   readonly #persist: (batch: readonly StoreOperation[]) => void;
-  /** The timeout with which an earlier incarnation has left the device running since the boot; 0 if none has. */
-  readonly inheritedMs: number;
+  /** The device that an earlier incarnation has left running since the boot. */
+  readonly inherited: WatchdogRequest | undefined;
 
   constructor(options: {
     records: ReadonlyMap<string, unknown>;
@@ -22,11 +29,11 @@ export class ArmedWatchdogRecord {
     const stored = options.records.get(KEY) as ArmedWatchdog | undefined;
     this.#bootId = options.bootId;
     this.#persist = options.persist;
-    this.inheritedMs = stored?.bootId === options.bootId ? stored.timeoutMs : 0;
+    this.inherited = stored?.bootId === options.bootId ? stored : undefined;
   }
 
-  armed(timeoutMs: number): void {
-    const value: ArmedWatchdog = { bootId: this.#bootId, timeoutMs };
+  armed(request: WatchdogRequest): void {
+    const value: ArmedWatchdog = { bootId: this.#bootId, ...request };
     this.#persist([{ op: 'put', key: KEY, value }]);
   }
 

@@ -1,7 +1,7 @@
 /** @holdfast/operations: runs the operations of resources on one node, and keeps their history. See README.md. */
 
 export { currentMeta, withAgentMeta } from './agent-meta.ts';
-export type { ArmedWatchdogRecord } from './armed-watchdog-record.ts';
+export type { ArmedWatchdogRecord, WatchdogRequest } from './armed-watchdog-record.ts';
 export { declaredFailureIn, declarer } from './declared-failure.ts';
 export { isUnrecorded } from './job-result.ts';
 export type { MemberFacts } from './member-facts.ts';

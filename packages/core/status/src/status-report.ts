@@ -297,6 +297,7 @@ function nodeReport(context: StatusView, name: string, nodeState: NodeModes | un
     incarnation: record?.incarnation ?? 0,
     state,
     ...(hasExpired && state === 'offline' ? { watchdogExpired: true } : {}),
+    ...(record?.watchdogMs ? { watchdogMs: record.watchdogMs } : {}),
     standby: nodeState?.standby ?? isSet('standby'),
     ...(nodeState?.standbyOnFail ? { standbyOnFail: true } : {}),
     maintenance: nodeState?.maintenance ?? isSet('maintenance'),

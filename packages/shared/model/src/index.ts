@@ -37,6 +37,8 @@ export {
   type OptionName,
   optionValue,
   RENAMED_OPTIONS,
+  WATCHDOG_KINDS,
+  type WatchdogKind,
 } from './configuration/cluster-options.ts';
 export * from './configuration/configuration.ts';
 export {

@@ -1,5 +1,6 @@
 import type { MemberTiming } from './member-timing.ts';
 import type { UnitRisk } from './unit-risk.ts';
+import type { WatchdogDevice } from './watchdogs.ts';
 
 /** Body of POST /v1/init. */
 export interface InitRequest {
@@ -173,8 +174,12 @@ export interface MachineFacts {
   }[];
   /** The links on which the node often misses heartbeats of a peer. */
   readonly lossyLinks?: readonly { readonly peer: string; readonly link: number }[];
-  /** The locally configured watchdog device and whether it exists; null if none is configured. */
+  /** The watchdog that the node's settings name or `fencing-watchdog` selects, and whether it exists. */
   readonly watchdog: { readonly device: string; readonly present: boolean } | null;
+  /** The watchdogs among which the node can choose. Absent before 0.14.0. */
+  readonly watchdogs?: readonly WatchdogDevice[];
+  /** Changes with each boot of the host. Absent before 0.14.0. */
+  readonly bootId?: string;
   /** The host's firewall manager; null if no known one is in use. */
   readonly firewall: 'firewalld' | 'ufw' | null;
   /** The daemon's SELinux domain, such as `init_t`; absent without SELinux, and up to version 0.12.0. */

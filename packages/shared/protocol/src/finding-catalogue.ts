@@ -167,7 +167,7 @@ export const FINDINGS = {
     meaning:
       'Exclusive resources are not recovered from a lost node, because fencing is missing or disabled.',
     about: 'nodes without a watchdog, if others have one',
-    remedy: 'Add or enable a fence device, or use watchdogs.',
+    remedy: 'Add or enable a fence device, or run `holdfast cluster watchdog`.',
     checkSubject: 'fencing',
   },
   UNSAFE_RECOVERY: {
@@ -921,16 +921,22 @@ export const FINDINGS = {
   WATCHDOG_MISSING: {
     source: 'check',
     level: 'warning',
-    meaning: 'A configured watchdog device does not exist.',
-    remedy: 'Load the driver for the hardware watchdog, or use softdog: `modprobe softdog`.',
+    meaning: 'A node lacks the watchdog that its settings name, or one that `fencing-watchdog` accepts.',
+    remedy: 'Add a watchdog to the host, or load its driver. `holdfast cluster watchdog` shows the devices.',
     checkSubject: 'watchdog',
   },
   WATCHDOG_UNUSED: {
     source: 'check',
     level: 'note',
     meaning: 'A node has no watchdog configured.',
-    remedy:
-      'Set `"watchdog": "/dev/watchdog"` in `/etc/holdfast/holdfast.json` to reset a node whose daemon hangs.',
+    remedy: 'Turn on watchdog fencing with `holdfast cluster watchdog`.',
+    checkSubject: 'watchdog',
+  },
+  WATCHDOG_KIND_UNCHOSEN: {
+    source: 'check',
+    level: 'note',
+    meaning: 'A node relies on an emulated watchdog or on softdog, whose risk nobody has accepted.',
+    remedy: 'Accept the risk with `holdfast cluster watchdog KIND`, or use fence devices alone.',
     checkSubject: 'watchdog',
   },
   WATCHDOG_BESIDE_SBD: {

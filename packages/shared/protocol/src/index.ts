@@ -44,3 +44,4 @@ export * from './status-report.ts';
 export * from './status-warning.ts';
 export * from './tracked-checks.ts';
 export { describeUnitRisk, UNIT_RISK_KINDS, type UnitRisk } from './unit-risk.ts';
+export * from './watchdogs.ts';

@@ -238,6 +238,8 @@ export interface NodeReport {
   readonly state: 'online' | 'pending' | 'unclean' | 'fenced' | 'offline' | 'unknown';
   /** Set if the node is `offline` because it was lost, and has either stopped everything or been reset since. */
   readonly watchdogExpired?: true;
+  /** The timeout of the node's watchdog on which the other nodes rely, in milliseconds; absent if there is none. */
+  readonly watchdogMs?: number;
   readonly standby: boolean;
   /** Whether the node is in standby because an operation with `on-fail=standby` failed on it. */
   readonly standbyOnFail?: boolean;

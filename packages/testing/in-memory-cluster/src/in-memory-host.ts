@@ -23,6 +23,8 @@ export class InMemoryHost {
   isOff = false;
   watchdogMs = 0;
   watchdogRound = 0;
+  /** Each request to arm the watchdog, as its kind or as `arm`, and each `disarm`. */
+  readonly watchdogRequests: string[] = [];
   /** The `generation` of the daemon that armed the watchdog; 0 while it is disarmed. */
   watchdogOwner = 0;
   /** Whether the daemon is paused. Its inputs are queued in the meantime. */

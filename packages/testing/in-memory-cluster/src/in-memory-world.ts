@@ -361,6 +361,7 @@ export class InMemoryWorld {
         this.fenceCancels.push(host.name);
         return;
       case 'watchdog':
+        if (output.action !== 'pet') host.watchdogRequests.push(output.weakest ?? output.action);
         this.#watchdog(host, output.action, output.timeoutMs ?? 0);
         return;
       case 'compute':

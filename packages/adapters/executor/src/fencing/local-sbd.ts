@@ -1,5 +1,6 @@
 import { readdir, readFile, readlink, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
+import { WATCHDOG_PROBLEMS } from '@holdfast/protocol';
 import { type WatchdogDirectories, watchdogDriver } from '../watchdog/watchdog-driver.ts';
 
 /** The directories that describe this host's processes and watchdogs. */
@@ -37,7 +38,7 @@ export async function localSbdProblem(
   const watchdog = files.flat().find((path) => path.startsWith('/dev/watchdog'));
   if (watchdog === undefined) return 'sbd has no watchdog on this node';
   const { name, problem } = watchdogDriver(watchdog, directories);
-  if (problem !== undefined) return `sbd cannot rely on ${watchdog}: ${name} ${problem}`;
+  if (problem !== undefined) return `sbd cannot rely on ${watchdog}: ${name} ${WATCHDOG_PROBLEMS[problem]}`;
   const disks = processes.flatMap(({ title }) => WATCHER.exec(title)?.[1] ?? []);
   const watched = await Promise.all(disks.map(resolvePath));
   const wanted = devices.split(/[\s,]+/).filter((each) => each !== '');

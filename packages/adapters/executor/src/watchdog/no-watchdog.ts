@@ -1,7 +1,11 @@
-import type { Watchdog } from '@holdfast/ports';
+import type { HostWatchdog } from './linux-watchdog.ts';
 
-/** A no-op watchdog for hosts that have none or must not use it. `arm` returns undefined. */
-export class NoWatchdog implements Watchdog {
+/** A no-op watchdog for hosts that must not use theirs. `arm` returns undefined. */
+export class NoWatchdog implements HostWatchdog {
+  async devices(): Promise<never[]> {
+    return [];
+  }
+
   async arm(): Promise<undefined> {
     return undefined;
   }

@@ -1,15 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { WatchdogProblem } from '@holdfast/protocol';
 
-/** Properties of the driver behind an open watchdog device, read from sysfs. */
+/** Properties of the driver behind a watchdog device, read from sysfs. */
 export interface WatchdogDriver {
   readonly name: string;
   /** The effective timeout; undefined if the driver does not report it. */
   readonly timeoutMs: number | undefined;
   /** Why the driver would not reset this host when the daemon dies; undefined if it would. */
-  readonly problem: string | undefined;
+  readonly problem: WatchdogProblem | undefined;
   /** Whether the watchdog cannot be stopped once it is opened (`nowayout`). */
   readonly isNowayout: boolean;
+  /** Whether a program has started its timer. */
+  readonly isRunning: boolean;
 }
 
 /** The sysfs directories that describe watchdogs and kernel modules. */
@@ -23,7 +26,7 @@ export interface WatchdogDirectories {
 /** Bits of `options`, from linux/watchdog.h. */
 const MAGIC_CLOSE = 0x0100;
 const ALARM_ONLY = 0x0400;
-const SOFTDOG = 'Software Watchdog';
+export const SOFTDOG = 'Software Watchdog';
 
 /**
  * Inspects the driver of a device. The watchdog must reset the host when the daemon is killed, which closes the device.
@@ -48,11 +51,12 @@ function classDriver(directory: string, moduleDirectory: string): WatchdogDriver
     identity === SOFTDOG && /^[1Y]/.test(read(moduleDirectory, 'softdog/parameters/soft_noboot') ?? '');
   const problem =
     (options & ALARM_ONLY) !== 0 || isSilent
-      ? 'only raises an alarm and does not reset the host'
+      ? 'alarm-only'
       : (options & MAGIC_CLOSE) === 0 && !isNowayout
-        ? 'stops when the daemon is killed (no magic close)'
+        ? 'no-magic-close'
         : undefined;
-  return { name: identity, timeoutMs: milliseconds(read(directory, 'timeout')), problem, isNowayout };
+  const timeoutMs = milliseconds(read(directory, 'timeout'));
+  return { name: identity, timeoutMs, problem, isNowayout, isRunning: read(directory, 'state') === 'active' };
 }
 
 /** Reads the module parameters of ipmi_watchdog, which is not in the sysfs watchdog class. */
@@ -61,13 +65,9 @@ function ipmiDriver(parameters: string): WatchdogDriver {
   return {
     name: 'ipmi_watchdog',
     timeoutMs: milliseconds(read(parameters, 'timeout')),
-    problem:
-      action === 'none'
-        ? 'does not reset the host (module parameter action=none)'
-        : action
-          ? undefined
-          : 'does not report its action',
+    problem: action === 'none' ? 'no-action' : action ? undefined : 'unknown-action',
     isNowayout: /^[1Y]/.test(read(parameters, 'nowayout') ?? ''),
+    isRunning: false,
   };
 }
 

@@ -1,9 +1,11 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LogRecord } from '@holdfast/ports';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LinuxWatchdog, NoWatchdog } from '../../src/index.ts';
+
+const CLASS = 'sys/class/watchdog';
 
 let directory = '';
 let log: LogRecord[] = [];
@@ -11,21 +13,21 @@ let log: LogRecord[] = [];
 beforeEach(() => {
   log = [];
   directory = mkdtempSync(join(tmpdir(), 'watchdog-'));
-  mkdirSync(join(directory, 'sys', 'watchdog0'), { recursive: true });
-  writeFileSync(join(directory, 'sys', 'watchdog0', 'timeout'), '60\n');
+  mkdirSync(join(directory, CLASS, 'watchdog0'), { recursive: true });
+  writeFileSync(join(directory, CLASS, 'watchdog0', 'timeout'), '60\n');
   writeFileSync(join(directory, 'watchdog'), '');
   // Fake wdctl: it sets the timeout that sysfs then shows, for a device that supports only even values.
-  const script = `#!/bin/sh\necho $(( ($2 + 1) / 2 * 2 )) > ${directory}/sys/watchdog0/timeout\n`;
+  const script = `#!/bin/sh\necho $(( ($2 + 1) / 2 * 2 )) > ${directory}/${CLASS}/watchdog0/timeout\n`;
   writeFileSync(join(directory, 'wdctl'), script, { mode: 0o755 });
 });
 
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const watchdog = (more: { device?: string; sysDirectory?: string; moduleDirectory?: string } = {}) =>
+const watchdog = (more: { device?: string; root?: string } = {}) =>
   new LinuxWatchdog({
     logger: { log: (record) => void log.push(record) },
     device: join(directory, 'watchdog'),
-    sysDirectory: join(directory, 'sys'),
+    root: directory,
     wdctl: join(directory, 'wdctl'),
     ...more,
   });
@@ -42,7 +44,7 @@ test('arm returns the effective timeout, pet writes to the device, and disarm se
 
 test('arming fails if the device is missing or its timeout is unknown', async () => {
   expect(await watchdog({ device: join(directory, 'none', 'watchdog') }).arm(5000)).toBeUndefined();
-  expect(await watchdog({ sysDirectory: join(directory, 'nothing') }).arm(5000)).toBeUndefined();
+  expect(await watchdog({ root: join(directory, 'nothing') }).arm(5000)).toBeUndefined();
   expect(readFileSync(join(directory, 'watchdog'), 'latin1')).toBe('V');
   expect(log.filter((record) => record.event === 'watchdog-unavailable')).toHaveLength(2);
 });
@@ -54,7 +56,7 @@ const ALARMONLY = 0x400;
 /** Writes the fake sysfs attributes of watchdog0. */
 function writeSysfs(files: Record<string, string>): void {
   for (const [name, text] of Object.entries(files))
-    writeFileSync(join(directory, 'sys/watchdog0', name), `${text}\n`);
+    writeFileSync(join(directory, CLASS, 'watchdog0', name), `${text}\n`);
 }
 
 test.each([
@@ -62,11 +64,11 @@ test.each([
   ['stops when its device is closed', { options: SETTIMEOUT }, /no magic close/],
   ['is set not to reset', { identity: 'Software Watchdog', options: MAGICCLOSE }, /only raises an alarm/],
 ])('a driver that %s is unfit for fencing and is released', async (_what, shown, reason) => {
-  const moduleDirectory = join(directory, 'module');
+  const moduleDirectory = join(directory, 'sys/module');
   mkdirSync(join(moduleDirectory, 'softdog/parameters'), { recursive: true });
   writeFileSync(join(moduleDirectory, 'softdog/parameters/soft_noboot'), '1\n');
   writeSysfs({ identity: 'iTCO_wdt', ...shown, options: `0x${shown.options.toString(16)}` });
-  expect(await watchdog({ moduleDirectory }).arm(5000)).toBeUndefined();
+  expect(await watchdog().arm(5000)).toBeUndefined();
   expect(readFileSync(join(directory, 'watchdog'), 'latin1')).toBe('V');
   expect(log.at(-2)?.message).toMatch(reason);
 });
@@ -92,19 +94,21 @@ test('a nowayout device keeps being petted while disarmed, and can be armed agai
 });
 
 test('reads the timeout of ipmi_watchdog from its module parameters, with or without another device', async () => {
-  const moduleDirectory = join(directory, 'module');
+  const moduleDirectory = join(directory, 'sys/module');
   const parameters = join(moduleDirectory, 'ipmi_watchdog/parameters');
   mkdirSync(parameters, { recursive: true });
   writeFileSync(join(parameters, 'timeout'), '8\n');
   writeFileSync(join(parameters, 'action'), 'reset\n');
-  expect(await watchdog({ sysDirectory: join(directory, 'nothing'), moduleDirectory }).arm(5000)).toBe(8000);
+  renameSync(join(directory, CLASS), join(directory, 'away'));
+  expect(await watchdog().arm(5000)).toBe(8000);
+  renameSync(join(directory, 'away'), join(directory, CLASS));
   writeSysfs({ state: 'inactive' });
-  expect(await watchdog({ moduleDirectory }).arm(5000)).toBe(8000);
+  expect(await watchdog().arm(5000)).toBe(8000);
   writeSysfs({ state: 'active' });
-  expect(await watchdog({ moduleDirectory }).arm(5000)).toBe(6000);
+  expect(await watchdog().arm(5000)).toBe(6000);
   writeFileSync(join(parameters, 'action'), 'none\n');
   writeSysfs({ state: 'inactive' });
-  expect(await watchdog({ moduleDirectory }).arm(5000)).toBeUndefined();
+  expect(await watchdog().arm(5000)).toBeUndefined();
 });
 
 test('NoWatchdog is never armed', async () => {

@@ -35,8 +35,8 @@ const REPLACEMENTS = wordTable<string>({
   'status pcsd': '"holdfast node list", because holdfastd is the only daemon',
   'stonith confirm': '"holdfast node confirm NODE --powered-off --reason TEXT"',
   'stonith sbd':
-    'with a shared disk, "systemctl enable --now holdfast-sbd" on every node; without one, configure a watchdog ' +
-    'in /etc/holdfast/holdfast.json (see docs/fencing.md)',
+    'with a shared disk, "systemctl enable --now holdfast-sbd" on every node; without one, ' +
+    '"holdfast cluster watchdog" (see docs/fencing.md)',
 });
 
 /** Returns the alternative to suggest for an unsupported pcs command, if there is one. */

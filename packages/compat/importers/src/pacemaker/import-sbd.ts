@@ -158,7 +158,7 @@ function disklessOutcome(
 function deviceOutcome(device: string, isArmed: boolean): Outcome {
   if (device === '/dev/null')
     return isArmed
-      ? ['changed', 'watchdog fencing needs a device: set "watchdog" in each holdfast.json']
+      ? ['changed', 'watchdog fencing needs a device: run holdfast cluster watchdog']
       : ['kept', 'no watchdog is used'];
   if (!LITERAL_PATH.test(device))
     return ['changed', 'not a literal path: correct "watchdog" in each holdfast.json'];

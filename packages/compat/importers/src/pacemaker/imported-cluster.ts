@@ -44,7 +44,7 @@ export function missingFencing(cluster: ImportedCluster): string | undefined {
   if (cluster.fenceDevices.some(({ id }) => meta(id, 'target-role')?.toLowerCase() !== 'stopped'))
     return undefined;
   return cluster.usesWatchdog
-    ? 'there is none, so fencing relies on watchdogs: every holdfast.json needs "watchdog", two nodes need a ' +
+    ? 'there is none, so fencing relies on watchdogs: check them with holdfast cluster watchdog, two nodes need a ' +
         'witness, and a resource that fails to stop is blocked (docs/fencing.md)'
     : 'there is none, so the resources of a lost node are not recovered until an operator confirms that it is ' +
         'off: add a fence device or a watchdog (docs/fencing.md)';

@@ -32,7 +32,7 @@ const TIED_AGENTS: Readonly<Record<string, string>> = {
   'ocf:heartbeat:clvm': CLVMD,
   'ocf:lvm2:cmirrord': needsCorosync('cmirrord', 'mirror the disks in the storage instead'),
   'stonith:fence_watchdog':
-    'watchdog fencing needs no device: it applies to every node whose holdfast.json has "watchdog"',
+    'watchdog fencing needs no device: it applies to every node, see holdfast cluster watchdog',
 };
 
 const INSIDE =

@@ -88,6 +88,7 @@ export class LocalNode implements MemberFacts {
     this.#watchdog = new WatchdogController(context, memory.watchdog, {
       record: () => this.record,
       admitted: () => this.admitted,
+      leaseHolds,
       mayRunUntilMs: () => (takeover.watchdogCounts ? this.lease.untilMs : NEVER),
       hostsInstances: () => this.#hostsInstances(),
       selfFence: () => this.#quorumLoss.selfFence,

@@ -1,5 +1,6 @@
 import { ELECTION_DETECTIONS, type NodeRecord } from '@holdfast/cluster-state';
-import type { ArmedWatchdogRecord } from '@holdfast/operations';
+import type { WatchdogKind } from '@holdfast/model';
+import type { ArmedWatchdogRecord, WatchdogRequest } from '@holdfast/operations';
 import { NEVER } from '@holdfast/ports';
 import type { Uses } from '../node-context.ts';
 import { toleranceOf, WATCHDOG_FEEDINGS } from '../timing.ts';
@@ -16,11 +17,15 @@ type Context = Uses<
   | 'wallMs'
 >;
 
+/** How often a node without a suitable device looks for one that has been added since. */
+const SEARCH_MS = 10_000;
+
 /** The facts about the local node that the watchdog controller needs. */
 export interface WatchdogHooks {
   readonly record: () => NodeRecord | undefined;
   /** Returns true if a leader has admitted the current incarnation (rule 6). */
   readonly admitted: () => boolean;
+  readonly leaseHolds: () => boolean;
   /** Returns the end of the lease, or Infinity if no other node could treat the watchdog's expiry as fencing. */
   readonly mayRunUntilMs: () => number;
   /** Returns true if any instance may be active here or migrating here. */
@@ -48,11 +53,13 @@ export class WatchdogController {
   readonly #context: Context;
   readonly #hooks: WatchdogHooks;
   readonly #stored: ArmedWatchdogRecord;
-  /** The timeout of a device that a killed predecessor has left running, until this incarnation has opened it. */
-  #inheritedMs: number;
+  /** The device that a killed predecessor has left running, until this incarnation has opened it. */
+  #inherited: WatchdogRequest | undefined;
   #device: 'idle' | 'arming' | 'armed' | 'disarming' = 'idle';
-  /** The timeout last requested from the device. It is not requested again if the host has no watchdog. */
+  /** The timeout and the kind last requested. A device from the node's settings is not requested again if it fails. */
   #requestedMs = 0;
+  #requestedKind: WatchdogKind | undefined;
+  #searchAtMs = NEVER;
   /** The timeout in force while the device is armed. */
   #armedMs = 0;
   #announcement: WatchdogAnnouncement = { watchdogMs: null, watchdogRound: 0 };
@@ -66,7 +73,7 @@ export class WatchdogController {
 
   constructor(context: Context, stored: ArmedWatchdogRecord, hooks: WatchdogHooks) {
     this.#stored = stored;
-    this.#inheritedMs = stored.inheritedMs;
+    this.#inherited = stored.inherited;
     this.#context = context;
     this.#hooks = hooks;
   }
@@ -107,7 +114,7 @@ export class WatchdogController {
     this.#petAtMs = armedTimeoutMs === null ? NEVER : this.#context.nowMs;
     if (armedTimeoutMs === null) return;
     this.#armedMs = armedTimeoutMs;
-    this.#stored.armed(armedTimeoutMs);
+    this.#stored.armed(requestFor(armedTimeoutMs, this.#requestedKind));
     this.#announce(this.#effectiveMs());
   }
 
@@ -137,19 +144,11 @@ export class WatchdogController {
         ? Math.max(configuredMs + toleranceOf(replica), timing.shortestWatchdogMs)
         : 0;
     if (configuredMs > 0) timers.after('end of maintenance', maintenanceScope.changesAtMs - wallMs);
-    if (this.#device === 'idle') {
-      // Only a process that has opened the device can stop it, so an inherited one is armed even if it is not wanted.
-      const timeoutMs = wantedMs || this.#inheritedMs;
-      this.#inheritedMs = 0;
-      if (timeoutMs > 0 && timeoutMs !== this.#requestedMs) {
-        this.#device = 'arming';
-        outbox.emit({ kind: 'watchdog', action: 'arm', timeoutMs });
-      }
-      this.#requestedMs = timeoutMs;
-      return;
-    }
+    const weakest = this.#hooks.record()?.witness ? undefined : replica.facts.value('fencing-watchdog');
+    if (this.#device === 'idle') this.#arm(wantedMs, weakest);
     if (this.#device !== 'armed') return;
-    const timeoutToAnnounce = wantedMs === this.#requestedMs ? this.#effectiveMs() : null;
+    const isAsWanted = wantedMs === this.#requestedMs && weakest === this.#requestedKind;
+    const timeoutToAnnounce = isAsWanted ? this.#effectiveMs() : null;
     // A forced recovery withdraws the timeout. It is then announced again.
     const record = this.#hooks.record();
     if (!this.mustAnnounce) this.#promisedMs = record?.watchdogMs ?? NEVER;
@@ -163,6 +162,24 @@ export class WatchdogController {
     this.#petAtMs = NEVER;
     this.#stored.disarmed();
     outbox.emit({ kind: 'watchdog', action: 'disarm' });
+  }
+
+  #arm(wantedMs: number, wantedKind: WatchdogKind | undefined): void {
+    const { outbox, timers, nowMs } = this.#context;
+    // Only a process that has opened the device can stop it, so an inherited one is armed even if it is not wanted.
+    const timeoutMs = wantedMs || (this.#inherited?.timeoutMs ?? 0);
+    const weakest = this.#inherited ? this.#inherited.weakest : wantedKind;
+    this.#inherited = undefined;
+    const isNew = timeoutMs !== this.#requestedMs || weakest !== this.#requestedKind;
+    this.#requestedMs = timeoutMs;
+    this.#requestedKind = weakest;
+    if (timeoutMs === 0) return;
+    // While a device is being armed, a node without a lease must stop its resources. A search is not worth that.
+    const searches = weakest !== undefined && this.#hooks.leaseHolds();
+    if (!isNew && !(searches && timers.hasPassed('watchdog search', this.#searchAtMs))) return;
+    this.#device = 'arming';
+    this.#searchAtMs = nowMs + SEARCH_MS;
+    outbox.emit({ kind: 'watchdog', action: 'arm', ...requestFor(timeoutMs, weakest) });
   }
 
   /** Absent nodes count too, because an election can follow their return before a longer timeout is recorded. */
@@ -199,4 +216,8 @@ export class WatchdogController {
   get mayHost(): boolean {
     return !this.#probed || this.#hooks.hostsInstances();
   }
+}
+
+function requestFor(timeoutMs: number, weakest: WatchdogKind | undefined): WatchdogRequest {
+  return { timeoutMs, ...(weakest && { weakest }) };
 }

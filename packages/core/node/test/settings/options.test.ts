@@ -241,6 +241,15 @@ compare(
       ['n2', 'n1'],
     ],
     [
+      'option fencing-watchdog takes effect',
+      'fencing-watchdog=emulated',
+      (option) =>
+        new ObservedCluster(`${option}\nproperty fencing-watchdog-timeout=5s`)
+          .host('n1')
+          .watchdogRequests.at(-1),
+      ['arm', 'emulated'],
+    ],
+    [
       'option concurrent-fencing takes effect: one node after the other',
       'concurrent-fencing=false',
       (option) => {

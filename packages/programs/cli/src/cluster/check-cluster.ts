@@ -1,6 +1,6 @@
 import { assess, explanationOf, type Problem, sentenceOf } from '@holdfast/health';
 import { CHECK_SUBJECTS, findingRow, nextStepOf } from '@holdfast/protocol';
-import { checkFencing, checkTotalPowerLoss, checkWatchdogs } from './check-fencing.ts';
+import { checkFencing, checkTotalPowerLoss } from './check-fencing.ts';
 import { checkAgents, checkClocks, checkNodes, checkUnits, checkVersions } from './check-hosts.ts';
 import {
   checkAddresses,
@@ -15,6 +15,7 @@ import { checkRedis } from './check-redis.ts';
 import { checkSecrets } from './check-secrets.ts';
 import { checkSelinux } from './check-selinux.ts';
 import { checkFailoverTime, checkTiming, checkTolerance } from './check-timing.ts';
+import { checkWatchdogs } from './check-watchdogs.ts';
 import { type CheckCode, type CheckInput, checkLevel, type Finding, finding } from './finding.ts';
 
 /** What the check adds to the problems of the status. */

@@ -1,7 +1,7 @@
-import type { MachineReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/client';
+import type { NodeReport, ResourceReport, StatusReport } from '@holdfast/client';
 import { assess } from '@holdfast/health';
-import { FENCE_SBD, isFenceAgent } from '@holdfast/model';
-import { type CheckInput, type Finding, finding, good, listOf } from './finding.ts';
+import { isFenceAgent } from '@holdfast/model';
+import { type CheckInput, type Finding, finding, good } from './finding.ts';
 
 /** Checks that each fence device is started, and that each node can be fenced. */
 export function checkFencing({ status }: CheckInput): Finding[] {
@@ -81,7 +81,7 @@ export function checkTotalPowerLoss({
   const isTied = status.votes.total === 2 && status.votes.object === undefined;
   if (hasWatchdogs && !isTied) return [good('fencing', `of ${host} falls back to its watchdog`)];
   const steps = [
-    ...(hasWatchdogs ? [] : ['configure watchdogs as a fallback (fencing-watchdog-timeout)']),
+    ...(hasWatchdogs ? [] : ['add watchdogs as a fallback (holdfast cluster watchdog)']),
     ...(isTied ? ['add a witness or an S3 tiebreaker'] : []),
   ];
   const text = `of ${host} fails, so its resources stay down until an operator confirms that it is off`;
@@ -132,27 +132,4 @@ function fencingOf(
     `of ${name} failed on ${when} UTC: ${last.error ?? 'reason unknown'}`,
     action,
   );
-}
-
-export function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput): Finding[] {
-  const absent = machines.filter(({ watchdog }) => watchdog && !watchdog.present);
-  if (absent.length > 0)
-    return absent.map(({ node, watchdog }) =>
-      finding('WATCHDOG_MISSING', `${watchdog?.device} does not exist on ${node}`),
-    );
-  if (status.resources.some(({ agent }) => agent === `stonith:${FENCE_SBD}`))
-    return watchdogsBesideSbd(machines);
-  const without = machines.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
-  if (without.length === 0) return [good('watchdog', 'device present on every node', unheard)];
-  // With fence devices, a watchdog matters only when a device is unreachable, so having none is acceptable.
-  if ((status.fencing.configured || status.fencing.unneeded) && without.length === machines.length) return [];
-  return [finding('WATCHDOG_UNUSED', `not configured on ${listOf(without)}`)];
-}
-
-/** Reports the nodes whose daemon is given a watchdog although sbd needs it. A device can be opened only once. */
-function watchdogsBesideSbd(machines: readonly MachineReport[]): Finding[] {
-  const nodes = machines.filter(({ watchdog }) => watchdog).map(({ node }) => node);
-  if (nodes.length === 0) return [];
-  const text = `configured on ${listOf(nodes)}, but the daemon cannot arm a device that sbd holds`;
-  return [finding('WATCHDOG_BESIDE_SBD', text)];
 }

@@ -64,6 +64,11 @@ export function configuredName(): string | undefined {
   return (readSettings() as LocalNodeSettings).name;
 }
 
+/** Returns the watchdog device in the local configuration, or undefined if it names none. */
+export function configuredWatchdog(): string | undefined {
+  return (readSettings() as { watchdog?: string }).watchdog;
+}
+
 function readSettings(): object {
   if (!isConfigured()) return {};
   try {

@@ -1,4 +1,5 @@
 import type { AgentsReport, MachinesReport, StatusReport } from '@holdfast/client';
+import type { WatchdogKind } from '@holdfast/model';
 import { type CheckSubject, type CodeWith, FINDINGS, type WarningLevel } from '@holdfast/protocol';
 
 /** The codes that `cluster check` can print. */
@@ -55,4 +56,6 @@ export interface CheckInput {
   readonly alerts?: number;
   /** Whether `fencing-watchdog-timeout` is set; absent if unknown. */
   readonly hasWatchdogTimeout?: boolean;
+  /** The value of `fencing-watchdog`; absent if it is unknown or not set. */
+  readonly watchdogKind?: WatchdogKind | undefined;
 }

@@ -29,6 +29,7 @@ export async function testFencing(
   const elapsedMs = (): number => Math.round(performance.now() - startMs);
   const { nodes: before } = await client.status();
   const oldIncarnation = before.find(({ name }) => name === node)?.incarnation ?? 0;
+  const oldBoot = await bootOf(client, node);
   const { device } = await followFencing(client, { node, action: 'reboot' }, { log });
   const fencedAfterMs = elapsedMs();
   log(`${node} was reset after ${(fencedAfterMs / 1000).toFixed(1)} s; waiting for it to rejoin`);
@@ -48,7 +49,17 @@ export async function testFencing(
   );
   const backAfterMs = elapsedMs();
   await waitForLinks(client, node);
+  // Nothing else reports on a watchdog. Without a reset, the daemon exits as fenced, restarts and rejoins too.
+  if (device === 'watchdog' && oldBoot && oldBoot === (await bootOf(client, node))) {
+    const problem =
+      'its watchdog has not reset it; an emulated watchdog needs the action reset in the hypervisor';
+    throw new HoldfastError('FENCING_FAILED', { node, problem });
+  }
   return { node, device, fencedAfterMs, backAfterMs };
+}
+
+async function bootOf(client: ControlClient, name: string): Promise<string | undefined> {
+  return (await client.machines([])).machines.find(({ node }) => node === name)?.bootId;
 }
 
 /** A node is online before its links count as healthy. A link that stays down is left to the link check. */

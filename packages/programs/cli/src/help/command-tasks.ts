@@ -23,6 +23,7 @@ const TASKS: Readonly<Record<string, readonly string[]>> = {
     'cluster token',
     'cluster join',
     'cluster remove',
+    'cluster watchdog',
     'cluster tiebreaker',
     'cluster timing',
     'node address',

@@ -120,7 +120,12 @@ describe('cluster check', () => {
   });
 
   test.each([
-    [3, false, /^advice: .*until an operator confirms/, /^configure watchdogs as a fallback [^ ]*, or/],
+    [
+      3,
+      false,
+      /^advice: .*until an operator confirms/,
+      /^add watchdogs as a fallback \(holdfast cluster watchdog\), or/,
+    ],
     [2, true, /^advice: .*until an operator confirms/, /^add a witness or an S3 tiebreaker, or/],
     [3, true, /^good: .*falls back to its watchdog/, /^$/],
   ])(

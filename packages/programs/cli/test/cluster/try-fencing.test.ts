@@ -42,6 +42,7 @@ function fakeClient(seen: readonly StatusReport[], fence: () => Promise<unknown>
   return {
     status: async () => seen[Math.min(next++, seen.length - 1)],
     fence,
+    machines: async () => ({ machines: [], unheard: [] }),
     watch: async function* () {
       for (const each of seen) yield { kind: 'status', status: each };
     },

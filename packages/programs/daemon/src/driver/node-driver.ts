@@ -332,7 +332,7 @@ export class NodeDriver {
         this.#options.onConfigured(output.change);
         break;
       case 'watchdog':
-        this.#useWatchdog(output.action, output.timeoutMs);
+        this.#useWatchdog(output);
         break;
       case 'witnessObject':
         void this.#queryObjectStore(output.question);
@@ -359,13 +359,14 @@ export class NodeDriver {
     }
   }
 
-  #useWatchdog(action: 'arm' | 'pet' | 'disarm', timeoutMs: number | undefined): void {
+  #useWatchdog({ action, timeoutMs = 0, weakest }: Extract<NodeOutput, { kind: 'watchdog' }>): void {
     const { watchdog } = this.#ports;
     if (action === 'pet') {
       watchdog.pet();
       return;
     }
-    const done = action === 'disarm' ? watchdog.disarm().then(() => undefined) : watchdog.arm(timeoutMs ?? 0);
+    const done =
+      action === 'disarm' ? watchdog.disarm().then(() => undefined) : watchdog.arm(timeoutMs, weakest);
     done.then(
       (armed) => {
         this.feed({ kind: 'watchdog', nowMs: this.#now(), armedTimeoutMs: armed ?? null });

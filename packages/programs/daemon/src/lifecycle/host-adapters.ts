@@ -81,10 +81,11 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
         ocfDirectories: ownFirst(agentDirs, programs),
         fenceDirectories: ownFirst(fenceAgentDirs, programs),
       }),
-    createWatchdog: (configuration, logger) =>
-      configuration.watchdog === null
+    // Development daemons share their host, which must not be reset when one of them is killed.
+    createWatchdog: ({ watchdog, development }, logger) =>
+      watchdog === null && development.marker !== null
         ? new NoWatchdog()
-        : new LinuxWatchdog({ device: configuration.watchdog, logger }),
+        : new LinuxWatchdog({ device: watchdog ?? undefined, logger }),
     createCodec: ({ clusterUuid }) => envelopeCodec(clusterUuid),
   };
 }

@@ -1,3 +1,4 @@
+import type { HostWatchdog } from '@holdfast/executor';
 import type { Configuration } from '@holdfast/model';
 import type { ClusterNode, FirstRecord, NodeOptions } from '@holdfast/node';
 import type {
@@ -8,7 +9,6 @@ import type {
   Store,
   Transport,
   TransportPeer,
-  Watchdog,
 } from '@holdfast/ports';
 import type { AgentDescription, IdentityStanding } from '@holdfast/protocol';
 import type { StoreOptions } from '@holdfast/store';
@@ -71,7 +71,7 @@ export interface NodeAdapters {
   }): Runners;
   /** Returns those of the given agents that are not installed on this host. */
   missingAgents(configuration: LocalConfiguration, agents: readonly string[]): Promise<readonly string[]>;
-  createWatchdog(configuration: LocalConfiguration, logger: Logger): Watchdog;
+  createWatchdog(configuration: LocalConfiguration, logger: Logger): HostWatchdog;
   createCodec(first: FirstRecord): EnvelopeCodec;
   createCore(options: NodeOptions): ClusterNode;
   /** Script of the worker thread that computes transitions. */

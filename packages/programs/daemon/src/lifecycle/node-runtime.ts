@@ -3,7 +3,7 @@ import { EarlyWarningMonitor } from '@holdfast/early-warning';
 import { EMPTY_CONFIGURATION, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import type { ClusterNode } from '@holdfast/node';
 import { FenceQueryRunner, lastChangeIn } from '@holdfast/pacemaker-tools';
-import type { Transport } from '@holdfast/ports';
+import type { Transport, Watchdog } from '@holdfast/ports';
 import {
   type ApiRequest,
   type ApiResponse,
@@ -83,11 +83,18 @@ export class NodeRuntime implements MeasuredNode {
     this.seen = createDaemonView({ first, core, agents: this.#runners.agents, request });
     const parts = { core, seen: this.seen, network: this.network, runners: this.#runners, early: this.early };
     const unguarded = () => this.observers.unguarded();
-    this.services = offerServices(options, { ...parts, addresses: this.#addresses, unguarded, request });
+    const watchdog = adapters.createWatchdog(options.configuration, options.logger);
+    this.services = offerServices(options, {
+      ...parts,
+      addresses: this.#addresses,
+      watchdog,
+      unguarded,
+      request,
+    });
     this.privateParameters = new PrivateParameters((query) => this.services.agents.ofCluster(query));
     this.changes = this.#createChangeGuard();
     this.#policy = this.#createPolicyThread();
-    this.#driver = this.#createDriver();
+    this.#driver = this.#createDriver(watchdog);
     this.#agentCommands = this.#createAgentCommands();
     const { publish } = this.#messages.asDriverPort();
     this.observers = new Observers(options, { ...parts, monitors: this.#runners.agents, publish });
@@ -323,9 +330,9 @@ export class NodeRuntime implements MeasuredNode {
     });
   }
 
-  #createDriver(): NodeDriver {
+  #createDriver(watchdog: Watchdog): NodeDriver {
     const options = this.#options;
-    const { adapters, configuration, logger, first, metrics, faults } = options;
+    const { logger, first, metrics, faults } = options;
     const addresses = 'the addresses of the nodes';
     return new NodeDriver({
       core: this.#core,
@@ -333,7 +340,7 @@ export class NodeRuntime implements MeasuredNode {
         store: this.early.wrapStore(metrics.ofStore(options.store)),
         agents: this.#runners.agents,
         fences: this.#runners.fences,
-        watchdog: adapters.createWatchdog(configuration, logger),
+        watchdog,
         objects: new ObjectStore(first.name),
         probe: new PeerProbe((peer) => this.services.machines.addressesOf(peer), logger),
         policy: this.#policy,

@@ -1,4 +1,5 @@
 import type { EarlyWarningMonitor } from '@holdfast/early-warning';
+import type { HostWatchdog } from '@holdfast/executor';
 import type { ClusterNode } from '@holdfast/node';
 import { type DaemonView, HISTORY_PROTOCOL, type UnitRisk } from '@holdfast/protocol';
 import type { AddressBook } from '../addresses/address-book.ts';
@@ -25,6 +26,7 @@ export interface ServedNode {
   readonly runners: Runners;
   readonly early: EarlyWarningMonitor;
   readonly addresses: AddressBook;
+  readonly watchdog: HostWatchdog;
   readonly unguarded: () => readonly UnitRisk[];
   /** Sends a request to the node core. */
   readonly request: DaemonView['request'];
@@ -56,6 +58,7 @@ export function offerServices(
           network,
           early,
           addresses,
+          watchdog: node.watchdog,
           unguarded,
         }),
       secrets: async () => {

@@ -1,9 +1,11 @@
-import { codec } from '@holdfast/model';
+import { codec, WATCHDOG_KINDS } from '@holdfast/model';
 import {
   type MachineFacts,
   type MachineReport,
   type MachinesReport,
   UNIT_RISK_KINDS,
+  WATCHDOG_PROBLEMS,
+  type WatchdogProblem,
 } from '@holdfast/protocol';
 import { isHostAndPort } from '../configuration/local-configuration.ts';
 import { knownEntries } from '../peers/peer-json.ts';
@@ -74,6 +76,16 @@ const DETAILS: { readonly [K in keyof MachineFacts]?: codec.Codec<MachineFacts[K
   dashboard: hostAndPort,
   timing: lenient({ heartbeatIntervalMs: number, detectionTimeoutMs: number }),
   uptime: lenient({ hostMs: number, daemonMs: number }),
+  bootId: text,
+  watchdogs: list(
+    lenient({
+      path: optional(text),
+      driver: string(0, 100),
+      kind: oneOf(...WATCHDOG_KINDS),
+      problem: optional(oneOf(...(Object.keys(WATCHDOG_PROBLEMS) as WatchdogProblem[]))),
+      isRunning: optional(flag),
+    }),
+  ),
   selinux: lenient({ domain: text, isEnforcing: flag }),
   noLargePacketsTo: list(text),
   noDatagramsFrom: list(text),

@@ -1,8 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { uptime } from 'node:os';
-import { type Configuration, hostOfAddress } from '@holdfast/model';
+import type { HostWatchdog } from '@holdfast/executor';
+import { readBootId } from '@holdfast/linux';
+import { type Configuration, ConfigurationFacts, hostOfAddress } from '@holdfast/model';
 import type { ProcessRunner } from '@holdfast/ports';
-import type { LinkQuality, MachineFacts, UnitRisk } from '@holdfast/protocol';
+import {
+  acceptedWatchdogs,
+  type LinkQuality,
+  type MachineFacts,
+  type UnitRisk,
+  type WatchdogDevice,
+} from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { DAEMON_VERSION } from '../lifecycle/version.ts';
 import { peersBehindSmallMtu, peersWithoutDatagrams } from '../peers/node-reach.ts';
@@ -19,6 +27,7 @@ export interface MachineFactSources {
   readonly applied: () => Configuration | undefined;
   readonly missing: (agents: readonly string[]) => Promise<readonly string[]>;
   readonly runner: ProcessRunner;
+  readonly watchdog: Pick<HostWatchdog, 'devices'>;
   readonly unguarded: () => readonly UnitRisk[];
   readonly network: Pick<PeerNetwork, 'connections'>;
   readonly early: { linkQuality(): readonly LinkQuality[] };
@@ -32,13 +41,16 @@ export async function machineFacts(
 ): Promise<MachineFacts> {
   const { configuration, runner, network, early, addresses } = sources;
   const applied = sources.applied();
-  const [missing, unitRisks, redisRisks] = await Promise.all([
+  const [watchdogs, missing, unitRisks, redisRisks] = await Promise.all([
+    sources.watchdog.devices(),
     sources.missing(agents),
     hostUnitRisks(runner, agents),
     applied && agents.includes('ocf:heartbeat:redis') ? hostRedisRisks(applied) : [],
   ]);
   return {
     ...systemFacts(configuration),
+    watchdog: chosenWatchdog(configuration, applied, watchdogs),
+    watchdogs,
     ...(addresses.unrecorded && { unrecordedAddresses: addresses.unrecorded }),
     noDatagramsFrom: peersWithoutDatagrams(network.connections()),
     noLargePacketsTo: peersBehindSmallMtu(network.connections()),
@@ -53,20 +65,30 @@ export async function machineFacts(
   };
 }
 
+function chosenWatchdog(
+  { watchdog }: LocalConfiguration,
+  applied: Configuration | undefined,
+  devices: readonly WatchdogDevice[],
+): MachineFacts['watchdog'] {
+  if (watchdog !== null) return { device: watchdog, present: existsSync(watchdog) };
+  const weakest = devices.length > 0 && applied && new ConfigurationFacts(applied).value('fencing-watchdog');
+  const [chosen] = weakest ? acceptedWatchdogs(devices, weakest) : [];
+  return chosen ? { device: chosen.path ?? chosen.driver, present: true } : null;
+}
+
 function systemFacts({
   name,
   links,
-  watchdog,
   dashboard,
   heartbeatIntervalMs,
   detectionTimeoutMs,
-}: LocalConfiguration): Omit<MachineFacts, 'missing'> {
+}: LocalConfiguration): Omit<MachineFacts, 'missing' | 'watchdog'> {
   return {
     node: name,
     version: DAEMON_VERSION,
     wallMs: Date.now(),
     uptime: { hostMs: Math.round(uptime() * 1000), daemonMs: Math.round(process.uptime() * 1000) },
-    watchdog: watchdog === null ? null : { device: watchdog, present: existsSync(watchdog) },
+    bootId: readBootId(),
     firewall: firewallHere(),
     ...findPlatform(),
     ...findSelinux(),

@@ -98,10 +98,22 @@ function optionsWithState(
     .filter(({ id }) => id !== DRILLS_SET)
     .map((block) => ({ ...block, pairs: block.pairs.filter(({ name = '' }) => !BOOKKEEPING.includes(name)) }))
     .filter(({ pairs, idRef }) => pairs.length > 0 || idRef !== undefined);
+  const names = [...KEPT_OPTIONS, ...keptWatchdogOptions(present, own)];
   const kept = withPairsOf(present, withoutReleases(present, own, ['maintenance-mode']), ({ name = '' }) =>
-    KEPT_OPTIONS.includes(name),
+    names.includes(name),
   );
   return [...kept, ...present.filter(({ id }) => id === DRILLS_SET)];
+}
+
+/** `cluster watchdog` sets two options, which work only together. A timeout alone comes from the files. */
+function keptWatchdogOptions(
+  present: readonly AttributeBlock[],
+  declared: readonly AttributeBlock[],
+): string[] {
+  if (!pairsOf(present).some(({ name }) => name === 'fencing-watchdog')) return [];
+  const timeouts = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'];
+  const isStated = pairsOf(declared).some(({ name = '' }) => timeouts.includes(name));
+  return ['fencing-watchdog', ...(isStated ? [] : timeouts)];
 }
 
 function nodesWithState(

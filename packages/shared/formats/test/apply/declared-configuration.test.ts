@@ -132,6 +132,19 @@ location drbd-fence-by-handler-r1-b b rule -inf: #uname ne n1`;
     expect(apply(present, FILES + stale).changed).toBe(false);
   });
 
+  test('includes the options of cluster watchdog, but no timeout that stands alone', () => {
+    const on = readConfiguration(`${AB}property fencing-watchdog=emulated fencing-watchdog-timeout=5s`);
+    expect(apply(on, AB).changed).toBe(false);
+    const { text } = apply(on, `${AB}property stonith-watchdog-timeout=9s`);
+    expect(text.match(/\S*watchdog\S*/g)).toEqual([
+      'stonith-watchdog-timeout=9s',
+      'fencing-watchdog=emulated',
+    ]);
+    expect(apply(readConfiguration(`${AB}property fencing-watchdog-timeout=5s`), AB).text).not.toContain(
+      '5s',
+    );
+  });
+
   test('survives a change of the objects that contain it', () => {
     const { text } = apply(present, `${FILES.replace('site=a', 'site=b')}property batch-limit=3`);
     for (const kept of [

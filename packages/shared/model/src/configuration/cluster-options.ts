@@ -73,10 +73,15 @@ const ORIGINAL = {
   'last-lrm-refresh': ['text', null, "Recorded by Pacemaker's tools"],
 } as const satisfies Record<string, Definition>;
 
+/** The kinds of watchdogs, from the one that proves most to the one that proves least. */
+export const WATCHDOG_KINDS = ['hardware', 'emulated', 'softdog'] as const;
+export type WatchdogKind = (typeof WATCHDOG_KINDS)[number];
+
 /** Options added after feature level 2. Nodes of that level accept any value for them: see `findProposalErrors`. */
 const LATER = {
   'deletion-protection': ['boolean', 'false', 'Require consent to delete what runs, fences or alerts'],
   'early-warning-health': ['boolean', 'false', 'Count early warnings as node health'],
+  'fencing-watchdog': [WATCHDOG_KINDS, null, 'Weakest kind of watchdog that a node finds and arms'],
   'incident-delay': [
     'duration',
     '10s',
@@ -232,6 +237,7 @@ export const OPTIONS_WITHOUT_DATE_RULES: ReadonlySet<string> = new Set<OptionNam
   'enable-acl',
   'deletion-protection',
   'early-warning-health',
+  'fencing-watchdog',
   'incident-delay',
   'incident-warning-delay',
   'incident-maintenance-delay',

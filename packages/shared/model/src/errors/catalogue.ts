@@ -357,6 +357,12 @@ export const CATALOGUE = {
     action: 'add a witness (holdfast cluster token --witness) or a power fence device',
     exitCode: EXIT.unsafe,
   },
+  WATCHDOG_REFUSED: {
+    what: 'cannot turn on watchdog fencing: {problem}',
+    why: 'every node but a witness needs a suitable watchdog; watchdog fencing was left as it is',
+    action: '{remedy}',
+    exitCode: EXIT.unavailable,
+  },
   WITNESS_REFUSED: {
     what: 'cannot use {store} as the S3 tiebreaker: {problem}',
     why:

@@ -63,9 +63,11 @@ export class ClusterCheck extends PreviewableCommand {
       if (error instanceof HoldfastError && error.code === 'ACCESS_DENIED') return client.machines(agents);
       throw error;
     });
-    const settings = configuration && {
+    const facts = configuration && new ConfigurationFacts(configuration);
+    const settings = facts && {
       alerts: configuration.alerts.length,
-      hasWatchdogTimeout: new ConfigurationFacts(configuration).value('fencing-watchdog-timeout') > 0,
+      hasWatchdogTimeout: facts.value('fencing-watchdog-timeout') > 0,
+      watchdogKind: facts.value('fencing-watchdog'),
     };
     // The agents run only now, because their load would disturb the comparison of the clocks.
     const checked = agents.length > 0 && {

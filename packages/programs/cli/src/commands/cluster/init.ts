@@ -1,4 +1,6 @@
 import {
+  editConfiguration,
+  fetchConfiguration,
   isUnconfigured,
   readCondition,
   restrictStandardOutput,
@@ -6,6 +8,7 @@ import {
   writeInitialDefaults,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
+import { ConfigurationFacts, WATCHDOG_KINDS, type WatchdogKind } from '@holdfast/model';
 import { outlastElection, TOKEN_LIMITS } from '@holdfast/protocol';
 import { Flags } from '@oclif/core';
 import { checkPlatform } from '../../cluster/check-timing.ts';
@@ -14,9 +17,19 @@ import { defaultRoute, localAddresses } from '../../cluster/local-addresses.ts';
 import { addressesBeside, firstOwnAddress } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { readTiming } from '../../cluster/read-timing.ts';
+import {
+  awaitWatchdogs,
+  ownWatchdogHost,
+  requireWatchdogs,
+  riskNote,
+  setWatchdogFencing,
+  watchdogHosts,
+} from '../../cluster/watchdog-fencing.ts';
 import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { tokenLine } from '../../command/join-token.ts';
+
+const WATCHDOG_FLAG = 'holdfast cluster init --watchdog';
 
 export class ClusterInit extends HoldfastCommand {
   static override summary = 'Create a cluster with this host as its first node.';
@@ -26,6 +39,7 @@ export class ClusterInit extends HoldfastCommand {
     'completes an init that was interrupted.';
   static override examples = [
     '<%= config.bin %> cluster init --name shop',
+    '<%= config.bin %> cluster init --name shop --watchdog emulated',
     '<%= config.bin %> cluster init --name shop --address 192.0.2.1 --address 198.51.100.1',
   ];
   static override flags = {
@@ -45,6 +59,10 @@ export class ClusterInit extends HoldfastCommand {
         '(default: the node settings, or a timeout of 1s and a tolerance of 5s)',
       helpValue: 'DURATION',
     }),
+    watchdog: Flags.option({
+      description: 'Turn on watchdog fencing with devices of this kind or better, as "cluster watchdog" does',
+      options: WATCHDOG_KINDS,
+    })(),
     machines: Flags.integer({
       helpValue: 'COUNT',
       description: 'Number of nodes that can join with the printed token',
@@ -69,6 +87,7 @@ export class ClusterInit extends HoldfastCommand {
     const { flags } = await this.parse(ClusterInit);
     const detectionTimeout = flags['detection-timeout'];
     const timing = detectionTimeout === undefined ? undefined : readTiming(detectionTimeout);
+    if (flags.watchdog) requireWatchdogs([await ownWatchdogHost()], flags.watchdog, WATCHDOG_FLAG);
     const client = this.client(flags);
     const given = { name: flags.node, addresses: flags.address };
     let changed = false;
@@ -102,6 +121,7 @@ export class ClusterInit extends HoldfastCommand {
       if (timing && (await client.status()).timing?.toleranceMs) await client.timing({ toleranceMs: 0 });
       if (flags.defaults) await writeInitialDefaults(client);
     }
+    if (flags.watchdog && (await this.#turnWatchdogsOn(client, flags.watchdog))) changed = true;
     if (isRepeat && !(isNew && flags.defaults)) {
       this.printLines(
         `${report.name} is already in cluster ${flags.name}${changed ? '' : '; nothing was changed'}`,
@@ -114,6 +134,16 @@ export class ClusterInit extends HoldfastCommand {
       await this.#printJoinCommand(client, flags.machines, flags['valid-for']);
     await this.#recommendTolerance(client);
     return { ...report, changed: true };
+  }
+
+  /** Returns whether that was a change. */
+  async #turnWatchdogsOn(client: ControlClient, kind: WatchdogKind): Promise<boolean> {
+    const facts = new ConfigurationFacts((await fetchConfiguration(client)).configuration);
+    if (facts.value('fencing-watchdog') === kind && facts.value('fencing-watchdog-timeout') > 0) return false;
+    requireWatchdogs(watchdogHosts(await client.status(), await client.machines([])), kind, WATCHDOG_FLAG);
+    await editConfiguration(client, (draft) => setWatchdogFencing(draft, facts, kind), {});
+    this.printLines(...(await awaitWatchdogs(client, kind, ({ witness }) => !witness)), ...riskNote(kind));
+    return true;
   }
 
   async #recommendTolerance(client: ControlClient): Promise<void> {

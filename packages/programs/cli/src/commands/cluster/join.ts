@@ -1,5 +1,6 @@
-import { DEFAULT_SOCKET } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
+import { fetchConfiguration } from '@holdfast/admin';
+import { type ControlClient, DEFAULT_SOCKET } from '@holdfast/client';
+import { ConfigurationFacts, HoldfastError } from '@holdfast/model';
 import {
   DEFAULT_TIMING,
   formatTiming,
@@ -14,6 +15,7 @@ import { localAddresses, routeTowards } from '../../cluster/local-addresses.ts';
 import { ownAddressTowards } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { ONLINE_TIMEOUT_MS, waitUntilOnline } from '../../cluster/wait-until-online.ts';
+import { awaitWatchdogs, watchdogHosts, watchdogLack } from '../../cluster/watchdog-fencing.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { readToken } from '../../command/join-token.ts';
 
@@ -95,10 +97,28 @@ export class ClusterJoin extends HoldfastCommand {
       );
     const timeoutMs = outlastElection(ONLINE_TIMEOUT_MS, report.timing);
     const problem = await waitUntilOnline(client, report.name, timeoutMs);
+    if (problem === undefined) await this.#reportWatchdog(client, report.name);
     this.printLines(
       problem === undefined ? 'see: holdfast status' : `the node is not online yet: ${problem}`,
     );
     return { ...report, changed: true };
+  }
+
+  /** The host has joined by now, so nothing here fails the command. */
+  async #reportWatchdog(client: ControlClient, name: string): Promise<void> {
+    try {
+      const facts = new ConfigurationFacts((await fetchConfiguration(client)).configuration);
+      const kind = facts.value('fencing-watchdog');
+      if (!kind || facts.value('fencing-watchdog-timeout') <= 0 || facts.value('maintenance-mode')) return;
+      const hosts = watchdogHosts(await client.status(), await client.machines([]));
+      const host = hosts.find(({ node }) => node === name);
+      const lack = host && watchdogLack(host, kind);
+      if (lack) this.logToStderr(`warning: no watchdog can fence this node: ${lack.problem}; ${lack.remedy}`);
+      else if (host) this.printLines(...(await awaitWatchdogs(client, kind, (each) => each.name === name)));
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error;
+      this.logToStderr(`warning: it is unknown whether this node has armed a watchdog: ${error.message}`);
+    }
   }
 }
 
