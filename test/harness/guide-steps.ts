@@ -24,6 +24,8 @@ export interface GuideStep {
 /** The parts of an output that differ between runs, with their replacements. */
 const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\s+/g, ' '],
+  // A simulated watchdog counts as hardware if the tests run on a physical host.
+  [/(?<=timer, )hardware\b/g, 'emulated'],
   [/\bhf1\.\S+/g, 'TOKEN'],
   [/(?<=:)[0-9a-f]{32}(?=@)/g, 'PASSWORD'],
   [/\bsince [^(]*\([^)]*\)/g, 'since TIME'],

@@ -34,12 +34,14 @@ export async function installBeacon(guests: readonly Guest[]): Promise<void> {
 /**
  * Listens to the beacon until the test finishes. The returned function lists the nodes from which it was received, in
  * order and without immediate repetitions. Two instances that ran at once make the names alternate.
+ * @param onHeard is called with the names as they arrive
  */
-export function watchBeacon(): () => string[] {
+export function watchBeacon(onHeard?: (names: string) => void): () => string[] {
   let received = '';
   const listener = guests.spawnClient('socat', '-u', `UDP4-RECV:${PORT}`, '-');
   listener.stdout?.on('data', (chunk) => {
     received += chunk;
+    onHeard?.(String(chunk));
   });
   onTestFinished(() => void listener.kill());
   return () => {

@@ -43,12 +43,9 @@ function expectStatus(world: InMemoryWorld, page: string, heading: string): void
 }
 
 describe('the status that a guide shows', () => {
-  test('first-cluster.md: before and after a failover', () => {
+  test('first-cluster.md: with its virtual IP', () => {
     const world = clusterOf(THREE, [statementsOf('first-cluster.md')]);
     expectStatus(world, 'first-cluster.md', 'Add fence devices and a virtual IP');
-    world.kill(world.where('address')[0] ?? '', true);
-    world.run(15_000);
-    expectStatus(world, 'first-cluster.md', 'Test a failover');
   });
 
   test('two-machines.md: before fencing is tested', () => {

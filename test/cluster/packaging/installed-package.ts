@@ -47,7 +47,7 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
   }
 
   beforeAll(async () => {
-    await cluster.open();
+    await cluster.open({ watchdogs: true });
     const { rpm } = buildPackage();
     if (rpm) copyFileSync(rpm, join(shared, 'holdfast.rpm'));
     buildStandIns(shared, rpm !== undefined);
@@ -69,7 +69,7 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
 
   test('three commands create a cluster', async () => {
     const [init, ...joins] = stepsOf(readGuide(PAGE, 'Create the cluster'));
-    const check = joins.pop()!;
+    const check = stepsOf(readGuide(PAGE, 'Check the cluster'))[0]!;
     const made = await runStep(init!);
     joinLine = /^holdfast cluster join \S+$/m.exec(made)?.[0] ?? '';
     expect(made).toContain(`this node is m1, at ${addressOf('link0', 1)}`);
@@ -113,6 +113,7 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
     expect(await m1.type('systemctl show -P MainPID holdfastd')).toBe(pid);
     await m1.type('systemctl restart holdfastd');
     await m3.type('holdfast status --wait m1=online --within 30');
+    expect(power.executed.filter(({ action }) => action === 'watchdog')).toEqual([]);
   });
 
   test('a systemd resource moves away without fencing while systemd stops the daemon', async () => {
@@ -222,7 +223,9 @@ export function testInstalledPackage(cluster: SystemdCluster): void {
     expect(await m3.type(`${wrong}; ${joinLine}; rm -r /etc/holdfast`)).toMatch(/is not responding: .*linkz/);
     const refused = await m3.type(`${joinLine} --node m1; true`);
     expect(refused).toMatch(/a node named m1 already exists.*--node NAME/s);
-    expect(await m3.type(`${joinLine} --node m4`)).toMatch(/m4 joined cluster shop\nsee: holdfast status/);
+    expect(await m3.type(`${joinLine} --node m4`)).toMatch(
+      /m4 joined cluster shop\nm4: .* is armed\nsee: holdfast status/,
+    );
     await m1.type('holdfast status --wait m4=online --within 30');
   });
 

@@ -80,7 +80,7 @@ async function setUp(cluster: NamespaceCluster, setup: string): Promise<void> {
   for (const step of stepsIn('Set up the cluster')) {
     const { node: name, command } = step;
     if (!names.includes('m3') && (name === 'm3' || command.includes('--witness'))) continue;
-    if (setup !== OBJECT && /configure property|cluster tiebreaker/.test(command)) continue;
+    if (setup !== OBJECT && /cluster watchdog|cluster tiebreaker/.test(command)) continue;
     const typed = command
       .replace('cluster join', `$& < ${token}`)
       .replace('shop.crm', file)

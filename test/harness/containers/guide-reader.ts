@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { missingLines, readGuide, stepsOf } from '../guide-steps.ts';
+import { missingLines, readGuide, stepsOf, withToken } from '../guide-steps.ts';
 import { POSTGRES_VERSION } from '../postgres-version.ts';
 import { VIRTUAL_IP } from '../rack/rack.ts';
 import { addressOf } from '../rack/switch.ts';
@@ -15,6 +15,7 @@ export class GuideReader {
   readonly replacements = new Map<string, string>();
   /** The number of commands so far. */
   commands = 0;
+  #token = '';
 
   /** @param series the hosts' major version of PostgreSQL */
   constructor(cluster: SystemdCluster, series = POSTGRES_VERSION) {
@@ -47,7 +48,7 @@ export class GuideReader {
     }
     let printed = '';
     for (const step of stepsOf(section)) {
-      const line = `{ ${this.#adapted(step.command)}; } 2>&1`;
+      const line = `{ ${withToken(this.#adapted(step.command), this.#token)}; } 2>&1`;
       const node = this.replacements.get(step.node) ?? step.node;
       const outputs =
         node === 'all' ? await this.onAll(line) : [await this.#cluster.machine(node).type(line)];
@@ -57,6 +58,7 @@ export class GuideReader {
       for (const output of outputs) expect(missingLines({ ...step, shown }, output), output).toEqual([]);
       const password = /:([0-9a-f]{32})@/.exec(outputs.join())?.[1];
       if (password) this.replacements.set('PASSWORD', password);
+      this.#token = /\bhf1\.\S+/.exec(outputs.join())?.[0] ?? this.#token;
       printed += outputs.join('');
       this.commands++;
     }

@@ -5,7 +5,7 @@
 #   up PACKAGE [enforcing]      boots fresh guests on which this Debian package is installed, with or without SELinux
 #   run GUEST                   runs the script on standard input as root, and exits with its status (255: no answer)
 #   client PROGRAM...           runs a program of this host in the network of the guests
-#   power GUEST on|off|reboot|status
+#   power GUEST on|off|reboot|pause|resume|status
 #   fencing-delay SECONDS       sets how long a request of fence_lab takes (at most 55)
 #   link GUEST NETWORK up|down  connects or disconnects a cable at the switch, so the guest keeps its carrier
 #   save NAME, restore NAME     saves or restores the memory and disks of all guests
@@ -145,6 +145,8 @@ power() {
     on) is_alive "$RUN/$1.pid" || boot "$1" ;;
     # A guest that is off stays off, so that the test decides when it returns.
     reboot) if is_alive "$RUN/$1.pid"; then qmp "$1" system_reset > /dev/null; fi ;;
+    pause) qmp "$1" stop > /dev/null ;;
+    resume) qmp "$1" cont > /dev/null ;;
     *) return 1 ;;
   esac
   echo 'done'

@@ -30,6 +30,7 @@ const PROGRAMS = [
   'cpio',
   'socat',
   'mariadb',
+  'psql',
 ];
 /** Long enough to build the image and all snapshots that a scenario starts from. */
 const SCENARIO_TIMEOUT_MS = scaled(30 * 60_000);
@@ -128,6 +129,12 @@ export const guests: TestCluster<GuestNode> = {
   spawnClient: (...argv) => spawn(GUESTS_SCRIPT, ['client', ...argv], { env: { ...process.env, LAB } }),
   close: () => control(['down']),
 };
+
+/** Pauses or resumes a guest, as its hypervisor does for a backup. Its clocks stand still meanwhile. */
+export async function setPaused(guest: Guest, isPaused: boolean): Promise<void> {
+  await control(['power', guest, isPaused ? 'pause' : 'resume']);
+  progress(`${guest} is ${isPaused ? 'paused' : 'resumed'}`);
+}
 
 /** Sets how long each request of `fence_lab` takes. */
 export async function setFencingDelay(seconds: number): Promise<void> {

@@ -15,13 +15,21 @@ const MAGIC_CLOSE = 'V';
 /** Creates the sysfs entries that describe the watchdog device. */
 const CREATE_SYSFS_ENTRIES = `
 mount -t tmpfs tmpfs /sys/class/watchdog && mkdir /sys/class/watchdog/watchdog0 && cd /sys/class/watchdog/watchdog0 &&
-echo 'Pipe Watchdog' > identity && echo ${TIMEOUT_MS / 1000} > timeout && echo 0 > nowayout`;
+echo 'i6300ESB timer' > identity && echo ${TIMEOUT_MS / 1000} > timeout && echo 0 > nowayout`;
 
 /** Replaces `wdctl --settimeout SECONDS DEVICE`, which opens the device and disarms it when it has finished. */
 const REPLACE_WDCTL = `
 echo '#!/bin/sh
 echo $2 > /sys/class/watchdog/watchdog0/timeout && printf %s $2${MAGIC_CLOSE} > $3' > /run/wdctl &&
 chmod +x /run/wdctl && mount --bind /run/wdctl "$(command -v wdctl)"`;
+
+/** Sets the device of a host with systemd up at boot. Its FIFO is in the shared directory, under the host's name. */
+export const BOOT_SCRIPT = `set -e
+cat /proc/sys/kernel/random/uuid > /run/boot-id
+mount --bind /run/boot-id /proc/sys/kernel/random/boot_id
+${CREATE_SYSFS_ENTRIES}
+${REPLACE_WDCTL}
+ln -s /mnt/shared/$(hostname)/watchdog /dev/watchdog0`;
 
 type Host = Pick<Machine, 'name' | 'disk' | 'script'>;
 
