@@ -8,7 +8,7 @@ ROOT=${LAB:?set LAB to the directory of the lab}/root
 PACKAGES=(usr-is-merged apt mawk systemd systemd-sysv udev dbus kmod iproute2 procps psmisc socat busybox-static
   iputils-ping iputils-arping curl netbase e2fsprogs resource-agents fence-agents libxml2-utils drbd-utils mariadb-server
   gfs2-utils ocfs2-tools lvm2 lvm2-lockd sbd nfs-kernel-server ipvsadm targetcli-fb open-iscsi sg3-utils
-  selinux-policy-default postgresql)
+  selinux-policy-default postgresql libatomic1)
 
 # Usage: step NAME INPUT. Runs the function NAME unless it has already succeeded with this input.
 step() {
