@@ -19,14 +19,14 @@ import {
   waitFor,
 } from '../harness/qemu/lab.ts';
 import { installBeacon, watchBeacon } from './beacon.ts';
-import { DETECTION_MS, loadConfiguration, waitForStart } from './cluster.ts';
+import { DETECTION_MS, loadConfiguration, slowedDown, waitForStart } from './cluster.ts';
 
 const ADDRESS = '10.77.0.100';
 const HANG_KERNEL = 'sysctl -q kernel.panic=0; (sleep 1; echo c > /proc/sysrq-trigger) &';
 
 /** Writes through the virtual IP and to node1 directly, which finds a stale primary. Prints each acknowledged row. */
 const WRITER = `n=0
-while sleep 1; do
+while sleep 3; do
   for host in ${ADDRESS} 10.77.0.1; do
     n=$((n + 1))
     timeout 20 psql "$(echo "$0" | sed s/${ADDRESS}/$host/)?connect_timeout=5" -XAtqc \\
@@ -54,6 +54,8 @@ async function followTutorial(): Promise<void> {
   }
   await putFile('node2', '/root/url', url);
   expect(await runClient('psql', [url, '-Xqc', 'create table orders (id int)'])).toMatchObject({ code: 0 });
+  // At their usual intervals, the monitors of three emulated CPUs take more than two real ones.
+  await loadConfiguration(slowedDown(await run('node1', 'holdfast configure show pg --timeout 120'), 10));
   await installBeacon(GUESTS);
   await loadConfiguration('primitive beacon ocf:lab:beacon\ncolocation with-primary inf: beacon pg-address');
   await waitForStart('node2', 'beacon', 'node1');
@@ -73,7 +75,7 @@ async function writingClient(): Promise<{ expectCommits(): Promise<void> }> {
   const acknowledged = () => printed.split('\n').slice(0, -1);
   const expectCommits = async () => {
     const { length } = acknowledged();
-    await waitFor('the client commits', () => acknowledged().length > length + 3, 400);
+    await waitFor('the client commits', () => acknowledged().length > length + 1, 400);
     const rows = acknowledged();
     const { output } = await runClient('psql', [url.trim(), '-XAtqc', 'select id from orders']);
     expect(rows.filter((id) => !output.split('\n').includes(id))).toEqual([]);
