@@ -11,6 +11,7 @@ import { mark, readyFiles, writeDuty } from './archive-duty.ts';
 import { changeSettings } from './auto-conf.ts';
 import { serverOptions } from './backups.ts';
 import { readControl, shutdownId } from './data-files.ts';
+import { halfDroppedDatabase } from './half-dropped.ts';
 import type { Progress } from './jobs.ts';
 import { nextTimeline } from './new-timeline.ts';
 import { argumentOf, type Context, withParameters } from './parameters.ts';
@@ -85,7 +86,7 @@ export async function stageRestore(context: Context, progress: Progress): Promis
     await takePresentFiles(context, pgdata);
     const isSame = (await readControl(built)).system === system;
     const highest = isSame ? nextTimeline(present.timeline, system, [since]) - 1 : 0;
-    const { log, nextTransaction } = await recover(built, { timeline, highest, progress });
+    const { lastCommit, nextTransaction } = await recover(context, built, { timeline, highest, progress });
     const staged = await stage(context, built, {
       previousSystem: system,
       previousTimeline: present.timeline,
@@ -93,7 +94,6 @@ export async function stageRestore(context: Context, progress: Progress): Promis
     const later = isSame
       ? Number(await query(context, NEXT_TRANSACTION).catch(() => 'unknown')) - nextTransaction
       : -1;
-    const lastCommit = /last completed transaction was at log time (.+)/.exec(log)?.[1];
     return { ...staged, ...(lastCommit && { lastCommit }), ...(later >= 0 && { laterTransactions: later }) };
   });
 }
@@ -204,13 +204,14 @@ async function takePresentFiles(context: Context, pgdata: string): Promise<void>
  * @param highest the highest timeline ID that the database has used, which the new one must exceed
  */
 async function recover(
+  context: Context,
   built: Context,
   {
     timeline,
     highest,
     progress,
   }: { readonly timeline: number; readonly highest: number; readonly progress: Progress },
-): Promise<{ readonly log: string; readonly nextTransaction: number }> {
+): Promise<{ readonly lastCommit: string | undefined; readonly nextTransaction: number }> {
   const { pgdata } = built.parameters;
   if (hasTablespaces(pgdata))
     throw new AgentError('the backup has a tablespace, which the command cannot restore');
@@ -226,10 +227,16 @@ async function recover(
     if (file !== undefined) progress('replaying the WAL', { detail: file });
   };
   const settings = { ...MODEST, recovery_target_timeline: String(timeline), recovery_min_apply_delay: '0' };
-  const result = await withPrivateServer(built, { settings, onLog }, async (log) => ({
-    log,
-    nextTransaction: Number(await query(built, NEXT_TRANSACTION)),
-  }));
+  const result = await withPrivateServer(built, { settings, onLog }, async (log) => {
+    const lastCommit = /last completed transaction was at log time (.+)/.exec(log)?.[1];
+    const dropped = argumentOf(context, 'time') && (await halfDroppedDatabase(context, built));
+    if (dropped)
+      throw new AgentError(
+        `the recovery ends inside DROP DATABASE ${dropped}, which leaves that database unusable: ` +
+          `give a time before the last commit that it has replayed${lastCommit ? `, at ${lastCommit}` : ''}`,
+      );
+    return { lastCommit, nextTransaction: Number(await query(built, NEXT_TRANSACTION)) };
+  });
   for (const name of placeholders) rmSync(join(wal, name), { force: true });
   // The archive may have other content under the name of an earlier timeline's last file, and would refuse it for good.
   const own = historyName((await readControl(built)).timeline).slice(0, 8);
