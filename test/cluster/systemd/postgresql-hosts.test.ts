@@ -123,6 +123,20 @@ describe.skipIf(reason)('changes to the hosts of PostgreSQL, in German', { timeo
     await healthy();
   });
 
+  test('a restore is refused if a dry run has discarded its data while it asked', async () => {
+    const restore = `db restore --time "${await sql('select now()')}"`;
+    const answer = 'until test -e /tmp/go; do sleep 0.3; done; echo y';
+    const asking = cluster
+      .machine('m1')
+      .type(`(${answer}) | script -qfc 'holdfast ${restore} --wait 30s' /tmp/asked`);
+    await until('the question', 120_000, () => cluster.machine('m1').type('grep y/n /tmp/asked'));
+    await holdfast(`${restore} --dry-run; touch /tmp/go`);
+    const printed = await asking;
+    expect(printed).toContain('has discarded the new data');
+    expect(printed).not.toContain('stopping the primary');
+    await expectOrder();
+  });
+
   test('a restore that would end inside a DROP DATABASE is refused, and names a time that works', async () => {
     const admin = async (statement: string, database = 'postgres') =>
       (await holdfast(`db psql -- -d ${database} -XAtqc "${statement}"`)).trim();

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { JobName, JobState } from '@holdfast/replication';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import { runOnNode, runOnNodes, type StepParameters } from './setup-steps.ts';
@@ -38,6 +39,17 @@ export class DatabaseJob<Result> {
 
   keep(): void {
     this.#isKept = true;
+  }
+
+  /** Checks that the node still has a result. Another command's job takes its place, and deletes its data. */
+  async confirm(result: Result, fail: (problem: string) => Error): Promise<void> {
+    const { node, job } = this.#request;
+    const request = { node, step: 'job', parameters: { job } };
+    const state = await runOnNode<JobState<Result> | null>(this.#procedure, request, fail);
+    if (!isDeepStrictEqual(state?.result, result))
+      throw fail(
+        `another db command or a restart has discarded the new data on ${node}; run the command again`,
+      );
   }
 
   /**

@@ -143,7 +143,7 @@ export async function applyUpgrade(
       await pauseDatabase(procedure);
     });
     const parameter = parametersOf(state.information, id);
-    await switchTo(procedure, { node, staged }, (present, draft) => {
+    await switchTo(procedure, { node, staged, job }, (present, draft) => {
       // Every promotion clears the shutdown, so the copy has all commits.
       if (present.primary !== node || present.shutdown !== staged.sourceShutdown)
         throw fail('a server was promoted in the meantime');

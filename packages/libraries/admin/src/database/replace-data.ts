@@ -7,6 +7,7 @@ import {
 } from '@holdfast/replication';
 import { editConfiguration } from '../configuration/edit-configuration.ts';
 import { missingPart } from './complete-database.ts';
+import type { DatabaseJob } from './database-job.ts';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 import { putRecord, recordIn } from './record-edits.ts';
@@ -29,9 +30,13 @@ export async function pauseDatabase(procedure: DatabaseProcedure): Promise<void>
  * Makes the record name the staged data on a node, in one transaction with any further change.
  * @param change returns the further fields of the record; it throws if the present record rules the switch out
  */
-export async function switchTo(
+export async function switchTo<Staged extends StagedData>(
   procedure: DatabaseProcedure,
-  { node, staged }: { readonly node: string; readonly staged: StagedData },
+  {
+    node,
+    staged,
+    job,
+  }: { readonly node: string; readonly staged: Staged; readonly job: DatabaseJob<Staged> },
   change: (
     present: ReplicationRecord,
     draft: ConfigurationDraft,
@@ -43,6 +48,8 @@ export async function switchTo(
     failure: (now) => now.offlineProblem(node),
     missing: (now) => (now.hasWriter ? 'the primary is still running' : undefined),
   });
+  // No further command can begin while the primary is kept down.
+  await job.confirm(staged, (problem) => procedure.failure('the switch to the new data', problem));
   const edit = (draft: ConfigurationDraft) => {
     const present = recordIn(draft.configuration(), id);
     const since = dataPositionFromText(staged.position);

@@ -102,8 +102,10 @@ export async function applyRestore(
   const overtaken = 'a server was promoted in the meantime; run the command again';
   if ((await procedure.read()).record?.term !== state.record?.term)
     throw procedure.failure(operation, overtaken);
+  // The question may have been open for a long time.
+  await job.confirm(data, (problem) => procedure.refusal(problem));
   await pauseDatabase(procedure);
-  await switchTo(procedure, { node, staged: data }, ({ term, since = {} }) => {
+  await switchTo(procedure, { node, staged: data, job }, ({ term, since = {} }) => {
     if (term !== state.record?.term) throw procedure.failure(operation, overtaken);
     job.keep();
     const stream = Object.keys(since).find((name) => since[name]?.branches.length) ?? data.system;
