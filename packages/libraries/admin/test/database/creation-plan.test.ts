@@ -26,6 +26,7 @@ test('the first node is the source of a new database', () => {
   expect(plan([{}, UNUSED, {}])).toEqual({
     warnings: [],
     source: 'n1',
+    port: '5432',
     directory: '/data',
     steps: [
       'n1: create a database in /data',
