@@ -48,6 +48,9 @@ export async function planRemoval(procedure: DatabaseProcedure): Promise<Removal
         : now.offlineProblem(now.record?.primary ?? ''),
     { needsPrimary: false },
   );
+  // The record then names data that has never served, and that may not be in the data directory yet.
+  if (state.record?.unfinished !== undefined)
+    throw procedure.refusal('a restore or an upgrade is not finished: repeat that command first');
   const { configuration } = state.information;
   const own = SUFFIXES.map((suffix) => `${id}-${suffix}`).filter((each) =>
     configuration.resources.some((resource) => resource.id === each),
