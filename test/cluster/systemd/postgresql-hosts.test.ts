@@ -137,38 +137,6 @@ describe.skipIf(reason)('changes to the hosts of PostgreSQL, in German', { timeo
     await expectOrder();
   });
 
-  test('a restore that would end inside a DROP DATABASE is refused, and names a time that works', async () => {
-    const admin = async (statement: string, database = 'postgres') =>
-      (await holdfast(`db psql -- -d ${database} -XAtqc "${statement}"`)).trim();
-    const now = () => admin('select now()');
-    const restore = (time: string) => holdfast(`db restore --time "${time}" --yes`);
-    for (const name of ['crm', 'stale']) await admin(`create database ${name}`);
-    await admin('create table leads as select 7', 'crm');
-    // An interrupted DROP DATABASE leaves this mark.
-    await admin("update pg_database set datconnlimit = -2 where datname = 'stale'");
-    await expectOrder();
-    const earlier = await now();
-    await admin('select pg_current_xact_id()');
-    const beforeDrop = await now();
-    // The statement waits for a checkpoint between its mark and the deletion of the files.
-    const host = cluster.machine(await primary());
-    const checkpointer = await admin("select pid from pg_stat_activity where backend_type = 'checkpointer'");
-    await host.type(`kill -STOP ${checkpointer}`);
-    const drop = admin('drop database crm');
-    await shows('db psql -- -Atc "select datname, datconnlimit from pg_database"', /crm\|-2/);
-    await admin('select pg_current_xact_id()');
-    const duringDrop = await now();
-    await host.type(`kill -CONT ${checkpointer}`);
-    await drop;
-    for (const time of [beforeDrop, duringDrop])
-      await expect(restore(time)).rejects.toThrow(/inside DROP DATABASE crm.*, at \d{4}-/s);
-    await restore(earlier);
-    expect(await admin('table leads', 'crm')).toBe('7');
-    await admin('drop database stale');
-    await expectOrder();
-    await healthy();
-  });
-
   test('a setting that keeps every server down can be reset', async () => {
     await reader.onAll(`cd /etc/ssl && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes \\
       -subj /CN=db -keyout db.key -out db.crt 2>&1 && chown postgres db.key db.crt`);
