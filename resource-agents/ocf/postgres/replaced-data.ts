@@ -23,6 +23,8 @@ import { clearWaiting } from './stopped-primary.ts';
  * Every instance then follows the record by itself, whatever has become of the command and whenever its node returns.
  */
 
+const IF_LOST = 'if it is lost, put this node in standby and repeat the command';
+
 /** With `wait`, the reason why the instance must stay down. Without, its data has changed. */
 type Outcome = { readonly wait?: string };
 
@@ -45,7 +47,7 @@ export async function followReplacement(context: Context, view: ClusterView): Pr
     directoryState(pgdata) === 'database' ? await readControl(context).catch(() => undefined) : undefined;
   // Started as a standby, the former primary's data would lose its unlogged tables.
   if (record.unfinished && record.primary === node && (!control || shutdownId(control) !== record.shutdown))
-    return { wait: `the data of an unfinished db command is not in ${pgdata}` };
+    return { wait: `the data of an unfinished db command is not in ${pgdata}; ${IF_LOST}` };
   if (!control || !isSuperseded(context, record, control)) return undefined;
   if (postmasterPid(pgdata) !== undefined) await stopPostgres(context, STOP_TIMEOUT_MS);
   await view.board.setPromotionScore(undefined);

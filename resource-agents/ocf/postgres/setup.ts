@@ -128,7 +128,10 @@ async function survey(context: Context, wantedPort: string): Promise<HostSurvey>
   const port = settings.get('port') ?? (isNew ? wantedPort || '5432' : '5432');
   const isRunning = postmasterPid(directory) !== undefined;
   if (!isRunning && (await isListening(Number(port))))
-    refuse(`another server listens on port ${port}${isNew ? ': choose another with --port' : ''}`);
+    refuse(
+      `another server listens on port ${port}: ${isNew ? 'choose another with --port, or ' : ''}` +
+        `give --directory if it is the one to adopt, because it is not that of ${directory}`,
+    );
   const lines = (unlessAbsent(() => readFileSync(hbaFile(context), 'utf8')) ?? '')
     .replaceAll('\\\n', '')
     .split('\n');

@@ -1,10 +1,11 @@
 // @module-tag soak
 // @module-tag exclusive
 
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { NEW_SERIES, OLD_SERIES } from '../../harness/containers/postgres-root.ts';
+import type { SystemdContainer } from '../../harness/containers/systemd-cluster.ts';
 import { VIRTUAL_IP } from '../../harness/rack/rack.ts';
 import { pause, until } from '../../harness/timing.ts';
 import { REPOSITORY, ShopDatabase, shopSkipReason } from './shop-database.ts';
@@ -30,13 +31,13 @@ describe.skipIf(reason)('interrupted db commands', { timeout: 600_000 }, () => {
   const isRestored = async () => (await shop.sql('select count(*) from mistakes')) === '0';
   const deleteOldData = () => reader.onAll('rm -rf /var/lib/postgresql/*/main.aside-*');
 
-  /** Runs a command until a step, and returns when the client commits again with all of its earlier orders. */
-  async function interrupt(command: string, step: Step, fault: Fault): Promise<void> {
-    const primary = cluster.machine(await shop.primary());
-    const host =
-      fault === 'a power loss that the command survives'
-        ? cluster.machines.find((each) => each !== primary)!
-        : primary;
+  /** Starts a command, and returns as soon as a step has begun. */
+  async function begin(
+    primary: SystemdContainer,
+    command: string,
+    step: Step,
+    host = primary,
+  ): Promise<void> {
     await primary.type(`rm -rf ${DATA}.holdfast-*`);
     rmSync(output, { force: true });
     await host.type(
@@ -48,6 +49,16 @@ describe.skipIf(reason)('interrupted db commands', { timeout: 600_000 }, () => {
       expect(printed(), `the step ${step} was not reached`).not.toMatch(/^exit/m);
       await pause(5);
     }
+  }
+
+  /** Runs a command until a step, and returns when the client commits again with all of its earlier orders. */
+  async function interrupt(command: string, step: Step, fault: Fault): Promise<void> {
+    const primary = cluster.machine(await shop.primary());
+    const host =
+      fault === 'a power loss that the command survives'
+        ? cluster.machines.find((each) => each !== primary)!
+        : primary;
+    await begin(primary, command, step, host);
     if (fault === 'a kill') await host.type('systemctl kill --signal KILL command');
     else {
       await cluster.powerOff(primary);
@@ -148,6 +159,28 @@ describe.skipIf(reason)('interrupted db commands', { timeout: 600_000 }, () => {
       await reader.onAll(`test -s ${DATA}.aside-*/global/pg_control`);
     },
   );
+
+  test('a restore whose data is lost after its switch is repeated on another node', async () => {
+    await deleteOldData();
+    await shop.healthy();
+    const restore = `db restore --time "${await shop.makeMistake()}" --yes`;
+    const lost = cluster.machine(await shop.primary());
+    const other = cluster.machines.find((each) => each !== lost)!.name;
+    await begin(lost, restore, 'switching to');
+    cluster.power.keepsOff.add(lost.name);
+    await cluster.powerOff(lost);
+    for (const path of globSync(join(cluster.disks.directory, lost.name, 'upper', `${DATA}{.*,/*}`)))
+      rmSync(path, { recursive: true });
+    cluster.power.keepsOff.delete(lost.name);
+    await cluster.boot(lost);
+    await shop.shows('db status', /^(?!.*a db command is running).*put this node in standby/s, other);
+    await shop.holdfast(`node standby ${lost.name} --wait`, other);
+    await shop.holdfast(restore, other);
+    await shop.holdfast(`node online ${lost.name}`, other);
+    await shop.healthy();
+    expect(await isRestored()).toBe(true);
+    await shop.expectCommits();
+  });
 
   test('a node that was down during a restore moves its data aside when it returns', async () => {
     await deleteOldData();
