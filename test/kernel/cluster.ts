@@ -17,7 +17,7 @@ export const NODES = ['node1', 'node2'] as const;
 export type Node = (typeof NODES)[number];
 
 /** An emulated CPU stalls for seconds. With a timeout of 4 s, nodes lose their lease while a configuration loads. */
-export const DETECTION_MS = 8000;
+const DETECTION_MS = 8000;
 
 /** `cluster init` waits only 20 s for the node. After that the cluster exists, but lacks its resource defaults. */
 const CREATE_CLUSTER = `if ! holdfast cluster init --name shop --machines 0 --timeout 120; then

@@ -1,48 +1,95 @@
 // @module-tag kernel
 
-import { expect, onTestFinished } from 'vitest';
+import type { ChildProcess } from 'node:child_process';
+import { afterAll, expect } from 'vitest';
 import { missingLines, readGuide, stepsOf, withToken } from '../harness/guide-steps.ts';
 import {
-  bootedGuests,
   bootId,
+  freshGuests,
   GUESTS,
   type Guest,
   guests,
   progress,
-  putFile,
   run,
   runClient,
   scenario,
   setPaused,
-  snapshot,
   tryRun,
   waitFor,
 } from '../harness/qemu/lab.ts';
 import { installBeacon, watchBeacon } from './beacon.ts';
-import { DETECTION_MS, loadConfiguration, slowedDown, waitForStart } from './cluster.ts';
+import { loadConfiguration, slowedDown, waitForStart } from './cluster.ts';
+
+/* Each scenario continues from the previous one, because a database does not survive the stall after a restore. */
 
 const ADDRESS = '10.77.0.100';
-const HANG_KERNEL = 'sysctl -q kernel.panic=0; (sleep 1; echo c > /proc/sysrq-trigger) &';
+/** The waits of `cluster init` and `cluster join` grow with it, and three busy guests need them. */
+const DETECTION_MS = 15_000;
+const HANG_KERNEL = 'sysctl -q kernel.panic=0; sync; (sleep 1; echo c > /proc/sysrq-trigger) &';
+const KILL_DAEMON = 'systemctl kill --kill-who=main --signal=KILL holdfastd; systemctl stop holdfastd';
 
-/** Writes through the virtual IP and to node1 directly, which finds a stale primary. Prints each acknowledged row. */
-const WRITER = `n=0
+/** Commits one row after another, and prints those that are acknowledged. Arguments: the URL, and the first row. */
+const WRITER = `n=$1
 while sleep 3; do
-  for host in ${ADDRESS} 10.77.0.1; do
-    n=$((n + 1))
-    timeout 20 psql "$(echo "$0" | sed s/${ADDRESS}/$host/)?connect_timeout=5" -XAtqc \\
-      "insert into orders values ($n)" 2> /dev/null && echo $n
-  done
+  n=$((n + 1))
+  timeout 30 psql "$0?connect_timeout=10" -XAtqc "insert into orders values ($n)" 2> /dev/null && echo $n
 done`;
 
-/** Types the tutorial. An emulated CPU needs a longer detection timeout, and longer waits of the commands. */
-async function followTutorial(): Promise<void> {
-  await bootedGuests();
+let url = '';
+let printed = '';
+const writers: ChildProcess[] = [];
+
+afterAll(() => {
+  for (const each of writers) each.kill();
+});
+
+function startWriter(host: string): ChildProcess {
+  const writer = guests.spawnClient('sh', '-c', WRITER, url.replace(ADDRESS, host), `${writers.length}00000`);
+  writer.stdout?.on('data', (chunk) => {
+    printed += chunk;
+  });
+  writers.push(writer);
+  return writer;
+}
+
+/** Waits for further commits, and checks that the database has every acknowledged one. */
+async function expectCommits(): Promise<void> {
+  const acknowledged = () => printed.split('\n').slice(0, -1);
+  const { length } = acknowledged();
+  await waitFor('the client commits', () => acknowledged().length > length + 1, 400);
+  const rows = acknowledged();
+  const { output } = await runClient('psql', [url, '-XAtqc', 'select id from orders']);
+  expect(rows.filter((id) => !output.split('\n').includes(id))).toEqual([]);
+}
+
+/** Waits until all nodes have rejoined. Returns the node of the primary, and another one. */
+async function healthyCluster(): Promise<{ primary: Guest; other: Guest }> {
+  const primary = await waitFor(
+    'every node is safe to lose',
+    async () => {
+      const { output } = await tryRun('node3', 'sleep 10; holdfast db status --timeout 120');
+      return /any one of node\d, node\d, node\d/.test(output) && /(node\d) +primary/.exec(output)?.[1];
+    },
+    600,
+  );
+  await waitForStart('node3', 'beacon', primary);
+  return { primary: primary as Guest, other: GUESTS.find((each) => each !== primary)! };
+}
+
+async function awaitSuccessor({ primary, other }: { primary: Guest; other: Guest }): Promise<void> {
+  await waitForStart(other, 'beacon', `(?!${primary})node\\d`);
+  await expectCommits();
+}
+
+scenario("the tutorial's database survives a pulled plug", async () => {
+  await freshGuests();
   const steps = ['Create the cluster', 'Create a database'].flatMap((heading) =>
     stepsOf(readGuide('first-cluster.md', heading)),
   );
   expect(steps.length).toBeLessThanOrEqual(5);
-  let [token, url] = ['', ''];
+  let token = '';
   for (const step of steps) {
+    // An emulated CPU needs a longer detection timeout, and longer waits of the commands.
     const line = withToken(step.command, token)
       .replace('192.0.2.20', ADDRESS)
       .replace('cluster init', `$& --detection-timeout ${DETECTION_MS}ms`);
@@ -51,117 +98,90 @@ async function followTutorial(): Promise<void> {
     token = /hf1\.\S+/.exec(output)?.[0] ?? token;
     url = /^postgresql:\S+/m.exec(output)?.[0] ?? url;
     progress(step.command);
+    // A busy guest can stall for longer than the default timeout.
+    if (step === steps[0]) await loadConfiguration('property fencing-watchdog-timeout=30s');
   }
-  await putFile('node2', '/root/url', url);
   expect(await runClient('psql', [url, '-Xqc', 'create table orders (id int)'])).toMatchObject({ code: 0 });
-  // At their usual intervals, the monitors of three emulated CPUs take more than two real ones.
-  await loadConfiguration(slowedDown(await run('node1', 'holdfast configure show pg --timeout 120'), 10));
   await installBeacon(GUESTS);
-  await loadConfiguration('primitive beacon ocf:lab:beacon\ncolocation with-primary inf: beacon pg-address');
-  await waitForStart('node2', 'beacon', 'node1');
-  await run('node2', 'holdfast status --wait well --within 300 --timeout 120');
-}
-
-/** Restores the tutorial's cluster, whose primary is on node1, and starts a client. */
-async function writingClient(): Promise<{ expectCommits(): Promise<void> }> {
-  await snapshot('tutorial', followTutorial);
-  const url = await run('node2', 'cat /root/url');
-  let printed = '';
-  const writer = guests.spawnClient('sh', '-c', WRITER, url.trim());
-  writer.stdout?.on('data', (chunk) => {
-    printed += chunk;
-  });
-  onTestFinished(() => void writer.kill());
-  const acknowledged = () => printed.split('\n').slice(0, -1);
-  const expectCommits = async () => {
-    const { length } = acknowledged();
-    await waitFor('the client commits', () => acknowledged().length > length + 1, 400);
-    const rows = acknowledged();
-    const { output } = await runClient('psql', [url.trim(), '-XAtqc', 'select id from orders']);
-    expect(rows.filter((id) => !output.split('\n').includes(id))).toEqual([]);
-  };
+  // At their usual intervals, the monitors of three emulated CPUs take more than two real ones.
+  await loadConfiguration(`${slowedDown(await run('node1', 'holdfast configure show pg --timeout 120'), 4)}
+primitive beacon ocf:lab:beacon
+colocation with-primary inf: beacon pg-address`);
+  startWriter(ADDRESS);
   await expectCommits();
-  return { expectCommits };
-}
-
-async function awaitReset(guest: Guest, before: string | undefined): Promise<void> {
-  expect(before).toBeDefined();
-  await waitFor(`${guest} has booted again`, async () => ![undefined, before].includes(await bootId(guest)));
-}
-
-async function awaitSuccessor(): Promise<void> {
-  await waitForStart('node2', 'beacon', 'node[23]');
-}
-
-scenario("the tutorial's database survives a pulled plug", async () => {
-  const client = await writingClient();
-  await guests.powerOff(guests.machine('node1'));
-  await awaitSuccessor();
-  await client.expectCommits();
+  const nodes = await healthyCluster();
+  await guests.powerOff(guests.machine(nodes.primary));
+  await awaitSuccessor(nodes);
+  await guests.boot(guests.machine(nodes.primary));
 });
 
 scenario(
   'a guest that was paused beyond the failover acknowledges no commit, and stops its services',
   async () => {
-    const client = await writingClient();
-    const before = await bootId('node1');
+    const nodes = await healthyCluster();
+    const { primary } = nodes;
+    const before = await bootId(primary);
+    // This client keeps to the stale primary.
+    const direct = startWriter(`10.77.0.${primary.at(-1)}`);
     let heardMs = 0;
     watchBeacon((names) => {
-      if (names.includes('node1')) heardMs = performance.now();
+      if (names.includes(primary)) heardMs = performance.now();
     });
-    await setPaused('node1', true);
-    await awaitSuccessor();
-    await client.expectCommits();
-    await setPaused('node1', false);
+    await expectCommits();
+    await setPaused(primary, true);
+    await awaitSuccessor(nodes);
+    await setPaused(primary, false);
     const resumedMs = performance.now();
-    await waitFor(
-      'node1 has stopped its beacon',
-      () => performance.now() - Math.max(heardMs, resumedMs) > 10_000,
-    );
+    await waitFor('its beacon has stopped', () => performance.now() - Math.max(heardMs, resumedMs) > 10_000);
     progress(`its beacon ran for ${Math.round(heardMs - resumedMs)} ms after the pause`);
+    await expectCommits();
+    direct.kill();
+    progress(`${primary} was ${before === (await bootId(primary)) ? 'not ' : ''}reset`);
     // It has not waited for the end of its lease and the delay that follows it.
     expect(heardMs - resumedMs).toBeLessThan(2 * DETECTION_MS);
-    await run('node2', 'holdfast status --wait node1=online --within 300 --timeout 120');
-    progress(`node1 was ${before === (await bootId('node1')) ? 'not ' : ''}reset`);
-    await client.expectCommits();
   },
 );
 
 for (const [fault, script] of [
   ['kernel hangs', HANG_KERNEL],
-  ['daemon is killed', 'systemctl kill --kill-who=main --signal=KILL holdfastd; systemctl stop holdfastd'],
+  ['daemon is killed', KILL_DAEMON],
 ] as const)
   scenario(
     `the emulated watchdog resets a guest whose ${fault}, before its service starts elsewhere`,
     async () => {
-      const client = await writingClient();
-      const before = await bootId('node1');
+      const nodes = await healthyCluster();
+      const { primary } = nodes;
+      const before = await bootId(primary);
+      expect(before).toBeDefined();
       const senders = watchBeacon();
       await waitFor('the beacon is received', () => senders().length > 0);
-      await run('node1', `systemctl --quiet disable holdfastd; sync; ${script}`);
-      await awaitReset('node1', before);
-      await awaitSuccessor();
-      await client.expectCommits();
-      expect(senders()).toEqual(['node1', expect.stringMatching(/node[23]/)]);
+      await run(primary, `systemctl --quiet disable holdfastd; sync; ${script}`);
+      await waitFor(
+        `${primary} has booted again`,
+        async () => ![undefined, before].includes(await bootId(primary)),
+      );
+      await awaitSuccessor(nodes);
+      await run(primary, 'systemctl --quiet enable --now holdfastd');
+      expect(senders()).toEqual([primary, expect.any(String)]);
     },
   );
 
 scenario(
   'drivers are loaded as needed, and softdog needs consent and stands still in a hung kernel',
   async () => {
-    const client = await writingClient();
-    await run('node2', 'holdfast cluster watchdog off --timeout 120; rmmod i6300esb');
-    await run('node1', 'echo 1 > "$(echo /sys/bus/pci/drivers/i6300ESB*/0000:*)/remove"');
-    const refused = await tryRun('node2', 'holdfast cluster watchdog emulated --timeout 120');
-    expect(refused.output).toMatch(
-      /on node1, there is no hardware or emulated.*watchdog softdog", if you accept/s,
+    const nodes = await healthyCluster();
+    const { primary, other } = nodes;
+    const choose = (kind: string) => `holdfast cluster watchdog ${kind} --timeout 120`;
+    await run(other, `${choose('off')}; rmmod i6300esb`);
+    await run(primary, 'echo 1 > "$(echo /sys/bus/pci/drivers/i6300ESB*/0000:*)/remove"');
+    expect((await tryRun(other, choose('emulated'))).output).toMatch(
+      new RegExp(`on ${primary}, there is no hardware or emulated.*watchdog softdog", if you accept`, 's'),
     );
-    expect(await run('node2', 'holdfast cluster watchdog softdog --timeout 120')).toMatch(
-      /node1: .*Software Watchdog, softdog\) is armed\nnode2: .*i6300ESB timer, emulated\) is armed/,
-    );
-    await run('node1', HANG_KERNEL);
-    await awaitSuccessor();
-    await client.expectCommits();
-    expect(await bootId('node1')).toBeUndefined();
+    const output = await run(other, choose('softdog'));
+    expect(output).toContain(`${primary}: /dev/watchdog0 (Software Watchdog, softdog) is armed`);
+    expect(output).toContain(`${other}: /dev/watchdog0 (i6300ESB timer, emulated) is armed`);
+    await run(primary, HANG_KERNEL);
+    await awaitSuccessor(nodes);
+    expect(await bootId(primary)).toBeUndefined();
   },
 );

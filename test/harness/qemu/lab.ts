@@ -72,10 +72,13 @@ export async function snapshot(name: string, prepare: () => Promise<void>): Prom
 
 /** Provides three booted guests on which Holdfast is installed but not started. */
 export function bootedGuests(): Promise<void> {
-  return snapshot('booted', async () => {
-    await control(['up', packageUnderTest().path]);
-    await Promise.all(GUESTS.map(waitForBoot));
-  });
+  return snapshot('booted', freshGuests);
+}
+
+/** Boots such guests anew. Guests from a snapshot would first have to translate all their code again. */
+export async function freshGuests(): Promise<void> {
+  await control(['up', packageUnderTest().path]);
+  await Promise.all(GUESTS.map(waitForBoot));
 }
 
 /** Provides the guests of `bootedGuests`, with Debian's SELinux policy in enforcing mode. */
