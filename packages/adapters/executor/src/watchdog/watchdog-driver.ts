@@ -27,6 +27,8 @@ export interface WatchdogDirectories {
 const MAGIC_CLOSE = 0x0100;
 const ALARM_ONLY = 0x0400;
 export const SOFTDOG = 'Software Watchdog';
+/** The watchdog of Intel AMT, which many PCs have beside that of their chipset. */
+const INTEL_AMT = 'iamt_wdt';
 
 /**
  * Inspects the driver of a device. The watchdog must reset the host when the daemon is killed, which closes the device.
@@ -45,8 +47,8 @@ export function watchdogDriver(device: string, directories: WatchdogDirectories 
 function classDriver(directory: string, moduleDirectory: string): WatchdogDriver {
   const identity = read(directory, 'identity') ?? 'the watchdog';
   const isNowayout = read(directory, 'nowayout') === '1';
-  // Kernels before 5.14 do not expose `options`.
-  const options = Number(read(directory, 'options') ?? MAGIC_CLOSE);
+  // Kernels before 6.3 do not expose `options`.
+  const options = Number(read(directory, 'options') ?? (identity === INTEL_AMT ? ALARM_ONLY : MAGIC_CLOSE));
   const isSilent =
     identity === SOFTDOG && /^[1Y]/.test(read(moduleDirectory, 'softdog/parameters/soft_noboot') ?? '');
   const problem =

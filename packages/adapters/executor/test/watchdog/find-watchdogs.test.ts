@@ -75,6 +75,15 @@ test.each([
   expect(await watchdog(isGuest, join(root, 'dev/watchdog0')).arm(5000, 'softdog')).toBe(10_000);
 });
 
+test('the watchdog of Intel AMT is known to raise only an alarm on a kernel that does not show its flags', async () => {
+  addDevice(0, 'iamt_wdt');
+  addDevice(1, 'iTCO_wdt');
+  for (const index of [0, 1]) rmSync(join(root, `sys/class/watchdog/watchdog${index}/options`));
+  await watchdog(false).arm(5000, 'hardware');
+  expect([isFed(0), isFed(1)]).toEqual([false, true]);
+  expect((await watchdog(false).devices())[0]).toMatchObject({ problem: 'alarm-only' });
+});
+
 test('a named device is the only choice, and must be of the kind too', async () => {
   addDevice(0, 'iTCO_wdt');
   addDevice(1, SOFTDOG);
