@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { editConfiguration, fetchConfiguration } from '@holdfast/admin';
 import type {
   ControlClient,
   MachineReport,
@@ -8,7 +9,7 @@ import type {
 } from '@holdfast/client';
 import { findWatchdogs, withHolders } from '@holdfast/executor/find-watchdogs';
 import type { ConfigurationDraft } from '@holdfast/formats';
-import { type ConfigurationFacts, HoldfastError, WATCHDOG_KINDS, type WatchdogKind } from '@holdfast/model';
+import { ConfigurationFacts, HoldfastError, WATCHDOG_KINDS, type WatchdogKind } from '@holdfast/model';
 import {
   acceptedWatchdogs,
   describeWatchdog,
@@ -147,6 +148,29 @@ export async function awaitWatchdogs(
       problem,
     });
   }
+}
+
+/**
+ * Turns watchdog fencing on unless it is on already, and confirms in either case that the nodes are armed. Returns the
+ * lines that report a change.
+ * @throws HoldfastError WATCHDOG_REFUSED, TIMEOUT
+ */
+export async function ensureWatchdogFencing(
+  client: ControlClient,
+  weakest: WatchdogKind,
+  command: string,
+): Promise<string[]> {
+  const facts = new ConfigurationFacts((await fetchConfiguration(client)).configuration);
+  const isOn = facts.value('fencing-watchdog') === weakest && facts.value('fencing-watchdog-timeout') > 0;
+  // A node that is down does not fail a command that has nothing to change.
+  const counts = ({ state }: NodeReport) => !isOn || state === 'online';
+  const nodes = (await client.status()).nodes.filter(counts);
+  requireWatchdogs(watchdogHosts({ nodes }, await client.machines([])), weakest, command);
+  if (!isOn) await editConfiguration(client, (draft) => setWatchdogFencing(draft, facts, weakest), {});
+  const isDue = (node: NodeReport) =>
+    counts(node) && !node.witness && !node.maintenance && !facts.value('maintenance-mode');
+  const lines = await awaitWatchdogs(client, weakest, isDue);
+  return isOn ? [] : [...(lines.length > 0 ? lines : ['watchdog fencing is on']), ...riskNote(weakest)];
 }
 
 /** Returns the risk of a kind as a line of output, if it has one. */

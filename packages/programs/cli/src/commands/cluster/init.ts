@@ -1,6 +1,4 @@
 import {
-  editConfiguration,
-  fetchConfiguration,
   isUnconfigured,
   readCondition,
   restrictStandardOutput,
@@ -8,7 +6,7 @@ import {
   writeInitialDefaults,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { ConfigurationFacts, WATCHDOG_KINDS, type WatchdogKind } from '@holdfast/model';
+import { WATCHDOG_KINDS, type WatchdogKind } from '@holdfast/model';
 import { outlastElection, TOKEN_LIMITS } from '@holdfast/protocol';
 import { Flags } from '@oclif/core';
 import { checkPlatform } from '../../cluster/check-timing.ts';
@@ -17,14 +15,7 @@ import { defaultRoute, localAddresses } from '../../cluster/local-addresses.ts';
 import { addressesBeside, firstOwnAddress } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { readTiming } from '../../cluster/read-timing.ts';
-import {
-  awaitWatchdogs,
-  ownWatchdogHost,
-  requireWatchdogs,
-  riskNote,
-  setWatchdogFencing,
-  watchdogHosts,
-} from '../../cluster/watchdog-fencing.ts';
+import { ensureWatchdogFencing, ownWatchdogHost, requireWatchdogs } from '../../cluster/watchdog-fencing.ts';
 import { durationFlagOr } from '../../command/duration-flag.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { tokenLine } from '../../command/join-token.ts';
@@ -138,12 +129,9 @@ export class ClusterInit extends HoldfastCommand {
 
   /** Returns whether that was a change. */
   async #turnWatchdogsOn(client: ControlClient, kind: WatchdogKind): Promise<boolean> {
-    const facts = new ConfigurationFacts((await fetchConfiguration(client)).configuration);
-    if (facts.value('fencing-watchdog') === kind && facts.value('fencing-watchdog-timeout') > 0) return false;
-    requireWatchdogs(watchdogHosts(await client.status(), await client.machines([])), kind, WATCHDOG_FLAG);
-    await editConfiguration(client, (draft) => setWatchdogFencing(draft, facts, kind), {});
-    this.printLines(...(await awaitWatchdogs(client, kind, ({ witness }) => !witness)), ...riskNote(kind));
-    return true;
+    const lines = await ensureWatchdogFencing(client, kind, WATCHDOG_FLAG);
+    this.printLines(...lines);
+    return lines.length > 0;
   }
 
   async #recommendTolerance(client: ControlClient): Promise<void> {

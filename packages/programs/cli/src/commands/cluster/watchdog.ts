@@ -3,6 +3,7 @@ import type { ControlClient, StatusReport } from '@holdfast/client';
 import { ConfigurationFacts, HoldfastError, WATCHDOG_KINDS, type WatchdogKind } from '@holdfast/model';
 import { describeWatchdog, WATCHDOG_PROBLEMS, type WatchdogDevice } from '@holdfast/protocol';
 import { Args } from '@oclif/core';
+import { listOf } from '../../cluster/finding.ts';
 import {
   awaitWatchdogs,
   commonKind,
@@ -59,8 +60,9 @@ export class ClusterWatchdog extends EditCommand {
       ? facts.value('fencing-watchdog')
       : WATCHDOG_KINDS.find((each) => each === args.kind);
     if (!isShown) await this.#set(flags, facts, kind);
-    const hosts = await readHosts(client, await client.status());
-    if (isShown) this.#show(hosts, facts);
+    const status = await client.status();
+    const hosts = await readHosts(client, status);
+    if (isShown) this.#show(hosts, facts, status);
     return {
       kind: kind ?? null,
       nodes: hosts.map(({ node, watchdogs }) => ({ node, devices: watchdogs ?? null })),
@@ -87,7 +89,7 @@ export class ClusterWatchdog extends EditCommand {
     if (kind) this.printLines(...riskNote(kind), ...tieNote(status));
   }
 
-  #show(hosts: readonly WatchdogHost[], facts: ConfigurationFacts): void {
+  #show(hosts: readonly WatchdogHost[], facts: ConfigurationFacts, status: StatusReport): void {
     for (const host of hosts) {
       const lines = host.watchdogs?.map((each) => `${host.node}: ${describeWatchdog(each)} ${stateOf(each)}`);
       this.printLines(...(lines?.length ? lines : [watchdogLack(host, 'softdog')?.problem ?? '']));
@@ -96,7 +98,12 @@ export class ClusterWatchdog extends EditCommand {
     const best = commonKind(hosts);
     if (facts.value('fencing-watchdog-timeout') > 0) {
       const devices = kind ? `for the kind ${kind} or better` : "for the devices in the nodes' settings";
-      this.printLines(`Watchdog fencing is on, ${devices}.`, ...(kind ? riskNote(kind) : []));
+      this.printLines(
+        `Watchdog fencing is on, ${devices}.`,
+        ...unarmedWarning(status),
+        ...(kind ? riskNote(kind) : []),
+        ...tieNote(status),
+      );
     } else if (best)
       this.printLines(`Watchdog fencing is off. To turn it on: ${COMMAND} ${best}`, ...riskNote(best));
     else {
@@ -113,6 +120,13 @@ async function readHosts(client: ControlClient, status: StatusReport): Promise<W
 function stateOf({ problem, isRunning }: WatchdogDevice): string {
   if (problem) return WATCHDOG_PROBLEMS[problem];
   return isRunning ? 'is armed' : 'is available';
+}
+
+function unarmedWarning({ nodes }: StatusReport): string[] {
+  const names = nodes
+    .filter(({ state, witness, watchdogMs }) => state === 'online' && !witness && watchdogMs === undefined)
+    .map(({ name }) => name);
+  return names.length > 0 ? [`warning: no watchdog can fence ${listOf(names)} at present`] : [];
 }
 
 /** Rule 11: in a tie, a watchdog's timeout confirms nothing. */
