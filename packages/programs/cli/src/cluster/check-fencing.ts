@@ -53,7 +53,17 @@ function checkWithoutDevices(status: StatusReport, devices: readonly ResourceRep
       finding('FENCING_DISABLED', `disabled (${ids.join(', ')})`, `holdfast resource start ${ids.join(' ')}`),
     ];
   const text = 'has no device, and the status does not confirm that watchdogs can fence every node';
-  return reported ? [] : [finding('FENCING_IMPOSSIBLE', text)];
+  return reported || lacksOnlyNodes(status) ? [] : [finding('FENCING_IMPOSSIBLE', text)];
+}
+
+/** A further loss would then cost the quorum, which is no fault of the watchdogs. The absent node has its own finding. */
+function lacksOnlyNodes({ nodes }: StatusReport): boolean {
+  return (
+    nodes.some(({ state }) => state === 'offline') &&
+    nodes.every(
+      ({ state, witness, watchdogMs }) => state === 'offline' || witness || watchdogMs !== undefined,
+    )
+  );
 }
 
 /** The agents for management controllers, which lose their power together with their host. */

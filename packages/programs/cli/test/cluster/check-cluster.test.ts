@@ -404,6 +404,25 @@ describe('cluster check', () => {
     expect(levels).toEqual(['good', 'problem']);
   });
 
+  test('does not blame armed watchdogs for the quorum that an offline node has taken away', () => {
+    const machines = { machines: [machine('a'), machine('b')], unheard: ['c'] };
+    const forecast = ['a', 'b'].map((member) => ({ member, quorum: false, proof: false, stops: [] }));
+    const problems = (watchdogMs: number | undefined) => {
+      const nodes = [
+        { name: 'a', state: 'online', links: [], watchdogMs: 10_000 },
+        { name: 'b', state: 'online', links: [], watchdogMs },
+        { name: 'c', state: 'offline', links: [] },
+      ];
+      const votes = { total: 3, present: 2, needed: 2 };
+      const base = statusOf([LINK], { configured: false });
+      const status = { ...base, resources: [], nodes, votes, forecast } as unknown as StatusReport;
+      return checkCluster({ status, machines })
+        .filter(({ level, subject }) => level === 'problem' || subject === 'fencing')
+        .map(({ subject }) => subject);
+    };
+    expect([problems(10_000), problems(undefined)]).toEqual([['members'], ['members', 'fencing']]);
+  });
+
   test('requires fencing only for exclusive resources, and lists the ways out', () => {
     const machines = { machines: [machine('a'), machine('b')], unheard: [] };
     const vip = { ...DEVICE, id: 'vip', agent: 'ocf:holdfast:vip', guarantee: 'availability' };
