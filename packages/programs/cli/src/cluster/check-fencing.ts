@@ -101,8 +101,17 @@ export function checkTotalPowerLoss({
 }
 
 /** Returns true if the forecast says every node's loss can be confirmed, which without devices means watchdogs. */
-function hasWatchdogFencing({ forecast = [], nodes }: StatusReport): boolean {
+function hasWatchdogFencing({ forecast, nodes, votes }: StatusReport): boolean {
   const hosts = new Set(nodes.filter(({ witness }) => !witness).map(({ name }) => name));
+  // There is no forecast during a transition, nor for some seconds after any change.
+  if (forecast === undefined)
+    return (
+      hosts.size > 1 &&
+      (votes.total > 2 || votes.object !== undefined) &&
+      nodes.every(
+        ({ state, witness, watchdogMs }) => state === 'online' && (witness || watchdogMs !== undefined),
+      )
+    );
   const losses = forecast.filter(({ member }) => hosts.has(member));
   return losses.length > 1 && losses.every(({ proof }) => proof);
 }

@@ -404,6 +404,25 @@ describe('cluster check', () => {
     expect(levels).toEqual(['good', 'problem']);
   });
 
+  test.each([
+    [3, 10_000, 'good'],
+    [3, undefined, 'problem'],
+    [2, 10_000, 'problem'],
+  ])('without a forecast, %i votes and a watchdog of %s ms are %s', (total, watchdogMs, level) => {
+    const machines = { machines: [machine('a'), machine('b')], unheard: [] };
+    const base = statusOf([LINK], { configured: false });
+    const nodes = base.nodes.map((each) => ({
+      ...each,
+      watchdogMs: each.name === 'a' ? 10_000 : watchdogMs,
+    }));
+    const votes = { total, present: total, needed: 2 };
+    const findings = checkCluster({
+      status: { ...base, resources: [], nodes, votes } as StatusReport,
+      machines,
+    });
+    expect(findings.find(({ subject }) => subject === 'fencing')?.level).toBe(level);
+  });
+
   test('does not blame armed watchdogs for the quorum that an offline node has taken away', () => {
     const machines = { machines: [machine('a'), machine('b')], unheard: ['c'] };
     const forecast = ['a', 'b'].map((member) => ({ member, quorum: false, proof: false, stops: [] }));
