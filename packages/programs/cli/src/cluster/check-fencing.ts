@@ -4,9 +4,9 @@ import { isFenceAgent } from '@holdfast/model';
 import { type CheckInput, type Finding, finding, good } from './finding.ts';
 
 /** Checks that each fence device is started, and that each node can be fenced. */
-export function checkFencing({ status }: CheckInput): Finding[] {
+export function checkFencing({ status, hasWatchdogTimeout }: CheckInput): Finding[] {
   const devices = status.resources.filter(({ agent }) => isFenceAgent(agent));
-  if (!status.fencing.configured) return checkWithoutDevices(status, devices);
+  if (!status.fencing.configured) return checkWithoutDevices(status, devices, hasWatchdogTimeout);
   // The status takes a stopped device lightly, because its target may be the only node that is left.
   const broken = devices
     .filter(({ role }) => role !== 'Started' && role !== 'Unknown')
@@ -28,12 +28,15 @@ export function checkFencing({ status }: CheckInput): Finding[] {
 }
 
 /** The status says what the lack of fencing costs. Its silence proves nothing, as access rules can hide warnings. */
-function checkWithoutDevices(status: StatusReport, devices: readonly ResourceReport[]): Finding[] {
+function checkWithoutDevices(
+  status: StatusReport,
+  devices: readonly ResourceReport[],
+  hasWatchdogTimeout: boolean | undefined,
+): Finding[] {
   if (status.fencing.unneeded)
     return [good('fencing', 'not needed: all resources have guarantee=availability')];
-  const reported = assess(status).problems.find(
-    ({ code }) => code === 'NO_FENCING' || code === 'UNSAFE_RECOVERY',
-  );
+  const { problems } = assess(status);
+  const reported = problems.find(({ code }) => code === 'NO_FENCING' || code === 'UNSAFE_RECOVERY');
   if (!reported && !status.fencing.unsafe && hasWatchdogFencing(status)) {
     const text =
       'by watchdog only (armed on every node): the resources of a lost node fail over after the watchdog timeout';
@@ -52,6 +55,13 @@ function checkWithoutDevices(status: StatusReport, devices: readonly ResourceRep
     return [
       finding('FENCING_DISABLED', `disabled (${ids.join(', ')})`, `holdfast resource start ${ids.join(' ')}`),
     ];
+  const isInMaintenance =
+    problems.some(({ code }) => code === 'CLUSTER_MAINTENANCE') ||
+    status.nodes.some(({ maintenance }) => maintenance);
+  if (!reported && hasWatchdogTimeout && isInMaintenance) {
+    const paused = 'has no device, and maintenance disarms the watchdogs';
+    return [finding('FENCING_IMPOSSIBLE', paused, 'end the maintenance, and check again')];
+  }
   const text = 'has no device, and the status does not confirm that watchdogs can fence every node';
   return reported || lacksOnlyNodes(status) ? [] : [finding('FENCING_IMPOSSIBLE', text)];
 }

@@ -423,6 +423,19 @@ describe('cluster check', () => {
     expect(findings.find(({ subject }) => subject === 'fencing')?.level).toBe(level);
   });
 
+  test('names the maintenance that has disarmed the watchdogs', () => {
+    const machines = { machines: [machine('a'), machine('b')], unheard: [] };
+    const base = { ...statusOf([LINK], { configured: false }), resources: [] };
+    const ofCluster = warningFields([statusWarning('CLUSTER_MAINTENANCE', 'The cluster is in maintenance.')]);
+    const ofNode = { nodes: base.nodes.map((each) => ({ ...each, maintenance: each.name === 'b' })) };
+    for (const more of [ofCluster, ofNode]) {
+      const findings = checkCluster({ status: { ...base, ...more }, machines, hasWatchdogTimeout: true });
+      expect(findings.filter(({ subject }) => subject === 'fencing')).toMatchObject([
+        { level: 'problem', action: 'end the maintenance, and check again' },
+      ]);
+    }
+  });
+
   test('does not blame armed watchdogs for the quorum that an offline node has taken away', () => {
     const machines = { machines: [machine('a'), machine('b')], unheard: ['c'] };
     const forecast = ['a', 'b'].map((member) => ({ member, quorum: false, proof: false, stops: [] }));
