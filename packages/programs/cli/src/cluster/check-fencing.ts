@@ -66,7 +66,7 @@ function checkWithoutDevices(
   return reported || lacksOnlyNodes(status) ? [] : [finding('FENCING_IMPOSSIBLE', text)];
 }
 
-/** A further loss would then cost the quorum, which is no fault of the watchdogs. The absent node has its own finding. */
+/** A further loss would then cost the quorum, which is no fault of the watchdogs. The node has its own finding. */
 function lacksOnlyNodes({ nodes }: StatusReport): boolean {
   return (
     nodes.some(({ state }) => state === 'offline') &&
