@@ -404,6 +404,57 @@ describe('cluster check', () => {
     expect(levels).toEqual(['good', 'problem']);
   });
 
+  test.each([
+    [3, 10_000, 'good'],
+    [3, undefined, 'problem'],
+    [2, 10_000, 'problem'],
+  ])('without a forecast, %i votes and a watchdog of %s ms are %s', (total, watchdogMs, level) => {
+    const machines = { machines: [machine('a'), machine('b')], unheard: [] };
+    const base = statusOf([LINK], { configured: false });
+    const nodes = base.nodes.map((each) => ({
+      ...each,
+      watchdogMs: each.name === 'a' ? 10_000 : watchdogMs,
+    }));
+    const votes = { total, present: total, needed: 2 };
+    const findings = checkCluster({
+      status: { ...base, resources: [], nodes, votes } as StatusReport,
+      machines,
+    });
+    expect(findings.find(({ subject }) => subject === 'fencing')?.level).toBe(level);
+  });
+
+  test('names the maintenance that has disarmed the watchdogs', () => {
+    const machines = { machines: [machine('a'), machine('b')], unheard: [] };
+    const base = { ...statusOf([LINK], { configured: false }), resources: [] };
+    const ofCluster = warningFields([statusWarning('CLUSTER_MAINTENANCE', 'The cluster is in maintenance.')]);
+    const ofNode = { nodes: base.nodes.map((each) => ({ ...each, maintenance: each.name === 'b' })) };
+    for (const more of [ofCluster, ofNode]) {
+      const findings = checkCluster({ status: { ...base, ...more }, machines, hasWatchdogTimeout: true });
+      expect(findings.filter(({ subject }) => subject === 'fencing')).toMatchObject([
+        { level: 'problem', action: 'end the maintenance, and check again' },
+      ]);
+    }
+  });
+
+  test('does not blame armed watchdogs for the quorum that an offline node has taken away', () => {
+    const machines = { machines: [machine('a'), machine('b')], unheard: ['c'] };
+    const forecast = ['a', 'b'].map((member) => ({ member, quorum: false, proof: false, stops: [] }));
+    const problems = (watchdogMs: number | undefined) => {
+      const nodes = [
+        { name: 'a', state: 'online', links: [], watchdogMs: 10_000 },
+        { name: 'b', state: 'online', links: [], watchdogMs },
+        { name: 'c', state: 'offline', links: [] },
+      ];
+      const votes = { total: 3, present: 2, needed: 2 };
+      const base = statusOf([LINK], { configured: false });
+      const status = { ...base, resources: [], nodes, votes, forecast } as unknown as StatusReport;
+      return checkCluster({ status, machines })
+        .filter(({ level, subject }) => level === 'problem' || subject === 'fencing')
+        .map(({ subject }) => subject);
+    };
+    expect([problems(10_000), problems(undefined)]).toEqual([['members'], ['members', 'fencing']]);
+  });
+
   test('requires fencing only for exclusive resources, and lists the ways out', () => {
     const machines = { machines: [machine('a'), machine('b')], unheard: [] };
     const vip = { ...DEVICE, id: 'vip', agent: 'ocf:holdfast:vip', guarantee: 'availability' };
