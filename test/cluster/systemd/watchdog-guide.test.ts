@@ -115,7 +115,7 @@ describe.skipIf(reason)('three hosts with watchdogs and no fence device', { time
 
   test('the test of fencing passes only if the watchdog resets the host', async () => {
     const node = (await shop.primary()) === 'm3' ? 'm2' : 'm3';
-    expect(await shop.holdfast(`cluster check --fence ${node} --yes; true`)).toContain(
+    expect(await shop.holdfast(`cluster check --fence ${node} --yes`)).toContain(
       `fencing of ${node} works`,
     );
     expect(resets()).toEqual([node]);

@@ -943,7 +943,8 @@ export const FINDINGS = {
     source: 'check',
     level: 'note',
     meaning: 'The daemon is given a watchdog although `sbd` needs it.',
-    remedy: 'Remove `"watchdog"` from `/etc/holdfast/holdfast.json`, unless it names a second device.',
+    remedy:
+      'Unless it is a second device, run `holdfast cluster watchdog off` and remove `"watchdog"` from `holdfast.json`.',
     checkSubject: 'watchdog',
   },
   NO_ALERTS: {

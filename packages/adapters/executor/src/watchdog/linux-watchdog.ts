@@ -25,7 +25,7 @@ const COMMAND_TIMEOUT_MS = 5000;
 const MAGIC_CLOSE = 'V';
 const IN_USE =
   'another program holds it, such as sbd or systemd, so this node does not count as fenced after ' +
-  'fencing-watchdog-timeout. With sbd, remove "watchdog" from holdfast.json';
+  'fencing-watchdog-timeout. With sbd, run: holdfast cluster watchdog off';
 
 /**
  * The kernel's watchdog device. Node has no ioctl, so `wdctl` sets the timeout before the device is opened. The
