@@ -115,13 +115,12 @@ describe.skipIf(reason)('three hosts with watchdogs and no fence device', { time
 
   test('the test of fencing passes only if the watchdog resets the host', async () => {
     const node = (await shop.primary()) === 'm3' ? 'm2' : 'm3';
-    expect(await shop.holdfast(`cluster check --fence ${node} --yes`)).toContain(
-      `fencing of ${node} works`,
-    );
+    expect(await shop.holdfast(`cluster check --fence ${node} --yes`)).toContain(`fencing of ${node} works`);
     expect(resets()).toEqual([node]);
     await shop.healthy();
     cluster.watchdogs!.get(cluster.machine(node))!.isPaused = true;
     await expect(shop.holdfast(`cluster check --fence ${node} --yes`)).rejects.toThrow('has not reset it');
+    await shop.shows('status', new RegExp(`no watchdog is armed\\s+on\\s+${node}`));
     await shop.expectCommits();
   });
 });

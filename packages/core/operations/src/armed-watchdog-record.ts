@@ -2,6 +2,7 @@ import type { WatchdogKind } from '@holdfast/model';
 import type { StoreOperation } from '@holdfast/ports';
 
 const KEY = 'watchdog-armed';
+const FAILED_KEY = 'watchdog-failed';
 
 /** What a node asks of its host's watchdog. */
 export interface WatchdogRequest {
@@ -20,6 +21,7 @@ export class ArmedWatchdogRecord {
   readonly #persist: (batch: readonly StoreOperation[]) => void;
   /** The device that an earlier incarnation has left running since the boot. */
   readonly inherited: WatchdogRequest | undefined;
+  #hasFailed: boolean;
 
   constructor(options: {
     records: ReadonlyMap<string, unknown>;
@@ -30,6 +32,17 @@ export class ArmedWatchdogRecord {
     this.#bootId = options.bootId;
     this.#persist = options.persist;
     this.inherited = stored?.bootId === options.bootId ? stored : undefined;
+    this.#hasFailed = options.records.get(FAILED_KEY) === options.bootId;
+  }
+
+  /** Whether the host has outlived the expiry of its watchdog since the boot. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
+  failed(): void {
+    this.#hasFailed = true;
+    this.#persist([{ op: 'put', key: FAILED_KEY, value: this.#bootId }]);
   }
 
   armed(request: WatchdogRequest): void {

@@ -20,6 +20,9 @@ type Context = Uses<
 /** How often a node without a suitable device looks for one that has been added since. */
 const SEARCH_MS = 10_000;
 
+/** After so many withheld feedings, a watchdog has failed. They are counted, because a pause stops its timer too. */
+const FEEDINGS_TO_FAIL = 1.5 * WATCHDOG_FEEDINGS;
+
 /** The facts about the local node that the watchdog controller needs. */
 export interface WatchdogHooks {
   readonly record: () => NodeRecord | undefined;
@@ -70,6 +73,7 @@ export class WatchdogController {
   #petAtMs = NEVER;
   /** Whether the last feeding was withheld. The next one is then due as soon as it is allowed. */
   #isOverdue = false;
+  #withheld = 0;
 
   constructor(context: Context, stored: ArmedWatchdogRecord, hooks: WatchdogHooks) {
     this.#stored = stored;
@@ -140,7 +144,7 @@ export class WatchdogController {
     // The tolerance delays the stops and the tiebreaker, for which the operator has chosen the timeout.
     // Rule 21: in maintenance the watchdog is disarmed, with the same steps as when the option is switched off.
     const wantedMs =
-      configuredMs > 0 && autonomy.maySelfFence
+      configuredMs > 0 && autonomy.maySelfFence && !this.#stored.hasFailed
         ? Math.max(configuredMs + toleranceOf(replica), timing.shortestWatchdogMs)
         : 0;
     if (configuredMs > 0) timers.after('end of maintenance', maintenanceScope.changesAtMs - wallMs);
@@ -209,7 +213,13 @@ export class WatchdogController {
     const graceMs = Math.max(0, this.#promisedMs - this.#armedMs);
     const mayStay = nowMs - graceMs < this.#hooks.mayRunUntilMs() || !this.mayHost;
     this.#isOverdue = this.isResetting || this.#hooks.selfFence() || !mayStay;
+    this.#withheld = this.#isOverdue ? this.#withheld + Number(isDue) : 0;
     if (!this.#isOverdue) outbox.emit({ kind: 'watchdog', action: 'pet' });
+    if (this.#withheld <= FEEDINGS_TO_FAIL || this.#stored.hasFailed) return;
+    this.#stored.failed();
+    const text =
+      'the watchdog has expired without resetting this host, and is not used again until the next boot';
+    outbox.log('error', 'watchdog-unavailable', text, {});
   }
 
   /** Whether an instance may be here. Before its probes, an incarnation cannot know what was left running. */

@@ -68,3 +68,32 @@ test('a device that a killed daemon has left running is found although watchdog 
   cluster.run(30_000);
   expect([cluster.requests, cluster.host('n3').boots]).toEqual([['emulated', 'disarm'], boots]);
 });
+
+test('nobody relies on a watchdog that has not reset its host, until the host boots again', () => {
+  const cluster = new WatchedCluster(ON);
+  const host = cluster.host('n3');
+  const { boots } = host;
+  Object.assign(host, { watchdogMs: 0, watchdogRound: host.watchdogRound + 1 });
+  cluster.request('n1', { kind: 'fence', node: 'n3', action: 'reboot', origin: 'test' });
+  expect(cluster.run(60_000, () => host.node === null)).toBe(true);
+  cluster.boot('n3');
+  cluster.run(30_000);
+  expect([host.boots, cluster.recordedMs]).toEqual([boots, undefined]);
+  expect(cluster.status().warnings.join()).toContain('no watchdog is armed on n3');
+  cluster.kill('n3', true);
+  cluster.boot('n3');
+  expect(cluster.run(30_000, () => cluster.recordedMs !== undefined)).toBe(true);
+});
+
+test('a watchdog that has stood still in a long pause is used again', () => {
+  const cluster = new WatchedCluster(ON);
+  const host = cluster.host('n3');
+  host.watchdogRound++;
+  cluster.pause('n3');
+  cluster.run(90_000);
+  cluster.resume('n3');
+  expect(cluster.run(9000, () => host.node === null)).toBe(true);
+  cluster.boot('n3');
+  cluster.run(30_000);
+  expect(cluster.recordedMs).toBeDefined();
+});
