@@ -12,11 +12,12 @@ export const REPOSITORY = '/mnt/shared/backup';
 
 /**
  * Commits one row after another, each on a new connection. It prints `failed`, or the row's number and whether the
- * database then had a mistake that a restore may take back.
+ * database then had a mistake that a restore may take back. Without keepalives, it would wait for hours for the answer
+ * of a host that has lost power.
  */
 const WRITER = `n=0
 while n=$((n + 1)); sleep 0.3; do
-  psql "$0?connect_timeout=2&tcp_user_timeout=5000" -XAtqc \\
+  psql "$0?connect_timeout=2&tcp_user_timeout=5000&keepalives_idle=2&keepalives_interval=1" -XAtqc \\
     "insert into orders values ($n) returning id, exists (select from mistakes)" > $1 2> /dev/null &&
     cat $1 || echo failed
 done`;
