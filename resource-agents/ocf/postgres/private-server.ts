@@ -2,7 +2,7 @@ import { lchownSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AgentError } from '@holdfast/agent-sdk';
+import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { allGroups, identityOf, runAsServerUser, versionOf } from '../../shared/database/server-programs.ts';
 import { stopPostgres } from '../../shared/database/stop-postgres.ts';
 import { postmasterPid } from '../../shared/processes/server-processes.ts';
@@ -94,7 +94,8 @@ export async function withPrivateServer<Result>(
 ): Promise<Result> {
   const { pgdata } = context.parameters;
   const log = join(dirname(pgdata), 'server.log');
-  const readLog = () => readFileSync(log, 'utf8');
+  // On a busy host, pg_ctl may not have created it yet.
+  const readLog = () => unlessAbsent(() => readFileSync(log, 'utf8')) ?? '';
   return withPrivateSockets(context, async (sockets) => {
     const args = [
       'start',
