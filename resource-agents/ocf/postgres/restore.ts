@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, ReplicationBoard, unlessAbsent } from '@holdfast/agent-sdk';
-import type { RestoredData } from '@holdfast/replication';
+import { decodeKeyValues, type ReplicationRecord, type RestoredData } from '@holdfast/replication';
 import { writeServerFile } from '../../shared/database/peers.ts';
 import { configurationFile } from '../../shared/database/server-paths.ts';
 import { versionOf } from '../../shared/database/server-programs.ts';
@@ -39,10 +39,7 @@ const ARCHIVE_WAIT_MS = 90_000;
 const NO_TARGET = Object.fromEntries(TARGETS.map((name) => [name, undefined]));
 
 /** The database that is being replaced. */
-interface Present {
-  readonly system: string;
-  readonly timeline: number;
-}
+type Present = RestoredData['replaces'];
 
 /**
  * Checks this node for a restore. With the argument `source`, returns what identifies the data in that directory.
@@ -71,10 +68,9 @@ export async function checkRestore(context: Context): Promise<string | undefined
 
 /** The job `restore`, which recovers a backup or a directory beside the present data. @throws AgentError */
 export async function stageRestore(context: Context, progress: Progress): Promise<RestoredData> {
-  const { since = {} } = (await new ReplicationBoard(context).readRecord()) ?? {};
-  const [system = '', { branches = [] } = {}] =
-    Object.entries(since).find(([, each]) => each.branches.length > 0) ?? [];
-  const present = { system, timeline: Number(branches.at(-1)?.name ?? 1) };
+  const record = await new ReplicationBoard(context).readRecord();
+  const present = presentIn(record);
+  const { system } = present;
   return inWorkDirectory(context, async (work) => {
     const pgdata = join(work, 'new');
     const built = withParameters(context, { pgdata, config: configurationFile(context) });
@@ -85,7 +81,7 @@ export async function stageRestore(context: Context, progress: Progress): Promis
       : copyDirectory(built, { source, progress }));
     await takePresentFiles(context, pgdata);
     const isSame = (await readControl(built)).system === system;
-    const highest = isSame ? nextTimeline(present.timeline, system, [since]) - 1 : 0;
+    const highest = isSame ? nextTimeline(present.timeline, system, [record?.since]) - 1 : 0;
     const { lastCommit, nextTransaction } = await recover(context, built, { timeline, highest, progress });
     const staged = await stage(context, built, {
       previousSystem: system,
@@ -94,8 +90,22 @@ export async function stageRestore(context: Context, progress: Progress): Promis
     const later = isSame
       ? Number(await query(context, NEXT_TRANSACTION).catch(() => 'unknown')) - nextTransaction
       : -1;
-    return { ...staged, ...(lastCommit && { lastCommit }), ...(later >= 0 && { laterTransactions: later }) };
+    return {
+      ...staged,
+      replaces: present,
+      ...(lastCommit && { lastCommit }),
+      ...(later >= 0 && { laterTransactions: later }),
+    };
   });
+}
+
+/** The data of an unfinished restore has never served, and only its node knows its timeline. */
+function presentIn(record: ReplicationRecord | undefined): Present {
+  const earlier = decodeKeyValues(record?.unfinished ?? '');
+  if ('restore' in earlier) return { system: earlier.system ?? '', timeline: Number(earlier.timeline ?? 1) };
+  const [system = '', { branches = [] } = {}] =
+    Object.entries(record?.since ?? {}).find(([, each]) => each.branches.length > 0) ?? [];
+  return { system, timeline: Number(branches.at(-1)?.name ?? 1) };
 }
 
 /** Has pgBackRest restore the backup that precedes the argument `time`. Returns the timeline to follow. */

@@ -30,6 +30,8 @@ export interface StagedData {
 
 /** The result of the job `restore`. */
 export interface RestoredData extends StagedData {
+  /** The data that clients have last seen. Its `system` is empty if there never was a primary. */
+  readonly replaces: { readonly system: string; readonly timeline: number };
   /** The time of the last commit that the recovery has replayed, if it has replayed one. */
   readonly lastCommit?: string;
   /** The number of transaction IDs that the present data has used beyond these. Absent if that is unknown. */

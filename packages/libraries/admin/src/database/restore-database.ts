@@ -105,12 +105,16 @@ export async function applyRestore(
   // The question may have been open for a long time.
   await job.confirm(data, (problem) => procedure.refusal(problem));
   await pauseDatabase(procedure);
-  await switchTo(procedure, { node, staged: data, job }, ({ term, since = {} }) => {
+  await switchTo(procedure, { node, staged: data, job }, ({ term }) => {
     if (term !== state.record?.term) throw procedure.failure(operation, overtaken);
     job.keep();
-    const stream = Object.keys(since).find((name) => since[name]?.branches.length) ?? data.system;
+    const { system, timeline } = data.replaces;
+    const stream = system || data.system;
     const superseded = { stream, ...(stream === data.system && { lastBranch: data.timeline - 1 }), request };
-    return { superseded, unfinished: encodeKeyValues({ restore: request }) };
+    return {
+      superseded,
+      unfinished: encodeKeyValues({ restore: request, system, timeline: String(timeline) }),
+    };
   });
   procedure.log(`switching to the restored data on ${node}`);
 }
