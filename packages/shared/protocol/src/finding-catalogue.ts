@@ -789,6 +789,13 @@ export const FINDINGS = {
     remedy: 'Upgrade the remaining nodes; the versions interoperate until then.',
     checkSubject: 'versions',
   },
+  UPGRADE_CHANGES_DEFAULT: {
+    source: 'check',
+    level: 'note',
+    meaning: 'The upgrade changes a default that a resource relies on.',
+    remedy: 'Take the step that the finding names, if you need the former behavior.',
+    checkSubject: 'versions',
+  },
   UPGRADE_AFFECTS_SCRIPT: {
     source: 'check',
     level: 'note',

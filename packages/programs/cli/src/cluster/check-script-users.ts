@@ -13,12 +13,13 @@ const VERSION = '0.14.0';
 const PROTECT =
   'on each node, make sure that only root can change a program that root runs, and its directories';
 
-/** Until the last node is upgraded, names the checks and scripts that the upgrade may stop from working. */
-export function checkScriptUsers(
-  { resources, templates, alerts }: Configuration,
-  versions: readonly string[],
-): Finding[] {
-  if (versions.every((each) => compareVersions(each, VERSION) >= 0)) return [];
+/** Returns true until the last node is upgraded. */
+export function isUpgradeAhead(versions: readonly string[]): boolean {
+  return versions.some((each) => compareVersions(each, VERSION) < 0);
+}
+
+/** Names the checks and scripts that the upgrade may stop from working. */
+export function checkScriptUsers({ resources, templates, alerts }: Configuration): Finding[] {
   const findings: Finding[] = [];
   const add = (text: string, action: string) =>
     findings.push(finding('UPGRADE_AFFECTS_SCRIPT', text, action));

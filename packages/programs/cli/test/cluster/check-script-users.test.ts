@@ -1,6 +1,6 @@
 import { readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { checkScriptUsers } from '../../src/cluster/check-script-users.ts';
+import { checkScriptUsers, isUpgradeAhead } from '../../src/cluster/check-script-users.ts';
 
 const configuration = readConfiguration(`
 rsc_template app ocf:holdfast:service params user=app
@@ -15,7 +15,7 @@ alert program /srv/alert
 alert chat slack to https://hooks.example.com/x`);
 
 test('the scripts that an upgrade may stop are named until the last node is upgraded', () => {
-  expect(checkScriptUsers(configuration, ['0.14.0', '0.13.0']).map(({ text }) => text)).toEqual([
+  expect(checkScriptUsers(configuration).map(({ text }) => text)).toEqual([
     expect.stringContaining('of affected runs as app'),
     expect.stringContaining('as-root fails if root would run'),
     expect.stringContaining('of unit runs as the user of its unit'),
@@ -23,5 +23,5 @@ test('the scripts that an upgrade may stop are named until the last node is upgr
     expect.stringContaining('check ignores a root script'),
     expect.stringContaining('the alert program fails'),
   ]);
-  expect(checkScriptUsers(configuration, ['0.14.0'])).toEqual([]);
+  expect([['0.14.0', '0.13.0'], ['0.14.0']].map(isUpgradeAhead)).toEqual([true, false]);
 });

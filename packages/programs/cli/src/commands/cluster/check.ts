@@ -2,10 +2,11 @@ import { fetchConfiguration, withoutNode } from '@holdfast/admin';
 import { ConfigurationFacts, HoldfastError, namedAgents } from '@holdfast/model';
 import { formatTable } from '@holdfast/text';
 import { Flags } from '@oclif/core';
+import { checkChangedDefaults } from '../../cluster/check-changed-defaults.ts';
 import { checkCluster } from '../../cluster/check-cluster.ts';
 import { checkFenceKinds } from '../../cluster/check-fence-kinds.ts';
 import { checkSbdTimeouts } from '../../cluster/check-sbd.ts';
-import { checkScriptUsers } from '../../cluster/check-script-users.ts';
+import { checkScriptUsers, isUpgradeAhead } from '../../cluster/check-script-users.ts';
 import { checkFenceTimeouts } from '../../cluster/check-timing.ts';
 import type { Finding } from '../../cluster/finding.ts';
 import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
@@ -28,7 +29,8 @@ interface CheckResult {
 export class ClusterCheck extends PreviewableCommand {
   static override summary = 'Check nodes, links, clocks, versions, agents, fencing, watchdogs and alerts.';
   static override description =
-    'Prints how to fix each problem. Exits with 1 if there is a problem, and with 0 if there is only advice.';
+    'Prints how to fix each problem. Exits with 1 if there is a problem, and with 0 if there is only advice. ' +
+    'While a node runs the previous release, it also lists what the upgrade changes for this cluster.';
   static override examples = [
     '<%= config.bin %> cluster check',
     '<%= config.bin %> cluster check --fence n3',
@@ -78,7 +80,8 @@ export class ClusterCheck extends PreviewableCommand {
     if (configuration)
       findings.push(...checkFenceKinds(configuration, hosts), ...(await checkSbdTimeouts(configuration)));
     const versions = machines.machines.map(({ version }) => version);
-    if (configuration) findings.push(...checkScriptUsers(configuration, versions));
+    if (configuration && isUpgradeAhead(versions))
+      findings.push(...checkScriptUsers(configuration), ...checkChangedDefaults(configuration, hosts));
     if (trial && configuration) findings.push(...checkFenceTimeouts(trial, configuration));
     for (const finding of findings) this.#printFinding(finding);
     if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
