@@ -18,6 +18,7 @@ import { invocationFor } from './build-invocation.ts';
 import { CutOffClients } from './cut-off-clients.ts';
 import type { Invocation, InvocationHost } from './invocation.ts';
 import type { MetadataCache } from './metadata-cache.ts';
+import { protectTrace } from './private-trace.ts';
 import { ResourceExitTracker } from './resource-exit-tracker.ts';
 import { prepareRunDirectory } from './run-folder.ts';
 import { runProcedure } from './run-procedure.ts';
@@ -191,6 +192,7 @@ export class HostAgentRunner implements AgentRunner {
       setImmediate(() => this.#finish(entry, { ...outcome, ...fault }));
       return;
     }
+    protectTrace(run);
     entry.file = this.#broken.fileOf(run);
     const { file, args, env } = invocation;
     const maxOutputBytes =

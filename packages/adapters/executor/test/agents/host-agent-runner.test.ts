@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,6 +44,13 @@ function agent(name: string, script: string, mode = 0o755): void {
 }
 
 describe('the environment of an OCF agent', () => {
+  test('has a private directory for its trace, which contains its passwords', async () => {
+    agent('traced', 'mkdir -p "$OCF_RESKEY_trace_dir/$OCF_RESOURCE_TYPE"');
+    const traces = join(directory, 'traces');
+    await host.run('ocf:test:traced', 'start', { attributes: { trace_ra: '1', trace_dir: traces } });
+    expect(statSync(join(traces, 'traced')).mode & 0o077).toBe(0);
+  });
+
   test('is complete', async () => {
     agent('env', `env > ${directory}/env; exit 0`);
     await host.run('ocf:test:env', 'monitor', {
