@@ -609,7 +609,7 @@ export const FINDINGS = {
   TWO_VOTERS: {
     source: 'status',
     level: 'note',
-    meaning: 'The cluster has two voters and no witness.',
+    meaning: 'The cluster has two voters, and neither a witness nor an S3 tiebreaker.',
     remedy: 'Add a witness or an S3 tiebreaker.',
   },
   UPGRADE_INCOMPLETE: {

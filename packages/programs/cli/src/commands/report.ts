@@ -12,8 +12,8 @@ export class Report extends HoldfastCommand {
   static override summary =
     'Collect the configuration, status, history and logs of all nodes in a support archive.';
   static override description =
-    'Covers the last 24 hours by default. Passwords are omitted. Review the archive before you send it, because ' +
-    'logs may contain sensitive information.';
+    'Covers the last 24 hours by default. Only the harmless parts of values are included. Review the archive ' +
+    'before you send it, because logs may contain sensitive information.';
   static override examples = [
     '<%= config.bin %> report',
     '<%= config.bin %> report --since "yesterday 22:00" --until 6:00 last-night',

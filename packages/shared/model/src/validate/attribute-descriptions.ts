@@ -306,15 +306,16 @@ each value.`,
   role: {
     values: '`Started`, `Stopped`, `Promoted` or `Unpromoted`',
     byDefault: '`Started` or `Unpromoted`',
-    meaning: `The role in which a recurring monitor runs. A promoted instance is checked only by a monitor with \`role=Promoted\`. A
-monitor with \`role=Stopped\` runs on the nodes where the resource should be stopped, and so detects a start by hand.`,
+    meaning: `The role in which a recurring monitor runs. A promoted instance is checked only by a monitor with \`role=Promoted\`, or
+by its default monitor. A monitor with \`role=Stopped\` runs on the nodes where the resource should be stopped, and so detects a start by hand.`,
     example:
       'primitive db ocf:pacemaker:Stateful \\\n  op monitor interval=10s role=Unpromoted \\\n  op monitor interval=5s role=Promoted\n' +
       'clone dbs db meta promotable=true',
   },
   enabled: {
     byDefault: '`true`',
-    meaning: `If false, the cluster ignores this definition. That pauses a recurring monitor. It does not prevent a start or a stop.`,
+    meaning: `If false, the cluster ignores this definition. That pauses a recurring monitor, and turns off the default monitors
+of the resource. It does not prevent a start or a stop.`,
     example: `${WEB} op monitor interval=10s enabled=false`,
   },
   'start-delay': {
