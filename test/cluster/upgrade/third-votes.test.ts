@@ -4,7 +4,7 @@
 
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { describe, expect, onTestFailed, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { viewSince } from '../../harness/clients/client-view.ts';
 import type { Machine } from '../../harness/namespaces/machine.ts';
 import { NamespaceCluster } from '../../harness/namespaces/namespace-cluster.ts';
@@ -44,11 +44,11 @@ describe.skipIf(reason)('the rolling upgrade of a pair with watchdogs', { timeou
   test.each<ThirdVote>(['a witness', 'an S3 tiebreaker'])('and %s resets no host', async (vote) => {
     const cluster = new NamespaceCluster();
     const watchdogs = new Map<Machine, WatchdogDevice>();
-    onTestFinished(async () => {
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state === 'fail') console.error(cluster.logs(60));
       for (const each of watchdogs.values()) each.stop();
       await cluster.close();
     });
-    onTestFailed(() => console.error(cluster.logs(60)));
     cluster.equip = async (machine) => {
       const device = new WatchdogDevice(machine, () => cluster.powerOff(machine));
       watchdogs.set(machine, device);
@@ -73,8 +73,9 @@ describe.skipIf(reason)('the rolling upgrade of a pair with watchdogs', { timeou
       if (machine.name === 'm2') await expect(choose(machine)).rejects.toThrow('m1 runs an earlier version');
     }
     expect(await choose(cluster.machine('m1'))).toContain('watchdog fencing is on');
-    await cluster.settled();
-    await awaitWatchdogs();
+    const { nodes, votes } = await cluster.status();
+    expect(nodes.filter(({ watchdogMs }) => watchdogMs === undefined)).toEqual([]);
+    expect(votes.total + Number(votes.object !== undefined)).toBe(3);
     expect([...watchdogs.values()].filter(({ hasFired }) => hasFired)).toEqual([]);
 
     // The watchdogs and the third vote still do their work.

@@ -35,6 +35,8 @@ export interface WatchdogDevice {
   readonly problem?: WatchdogProblem;
   /** Whether its timer runs. Without the problem `in-use`, the daemon feeds it. */
   readonly isRunning?: boolean;
+  /** The value of `fencing-watchdog` under which the daemon has armed it. Another value makes it arm anew. */
+  readonly armedFor?: WatchdogKind;
 }
 
 /** Returns the devices that a node may arm under `fencing-watchdog`: those that run, and then the strongest first. */

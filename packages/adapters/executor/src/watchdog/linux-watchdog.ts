@@ -36,6 +36,7 @@ export class LinuxWatchdog implements HostWatchdog {
   readonly #options: LinuxWatchdogOptions;
   #descriptor: number | undefined;
   #path: string | undefined;
+  #weakest: WatchdogKind | undefined;
   /** False after `disarm`, so that a search in progress opens no device that an exiting daemon would leave running. */
   #isWanted = false;
   /** The warnings since a device was last armed. A node without one searches again and again. */
@@ -50,13 +51,16 @@ export class LinuxWatchdog implements HostWatchdog {
   }
 
   async devices(): Promise<WatchdogDevice[]> {
-    return withHolders(await findWatchdogs(this.#options), this.#path);
+    const devices = withHolders(await findWatchdogs(this.#options), this.#path);
+    const armedFor = this.#path !== undefined && this.#weakest;
+    return devices.map((each) => (armedFor && each.path === this.#path ? { ...each, armedFor } : each));
   }
 
   async arm(timeoutMs: number, weakest?: WatchdogKind): Promise<number | undefined> {
     if (this.#feeder !== undefined) this.#close();
     assert(this.#descriptor === undefined, 'the watchdog is already armed');
     this.#isWanted = true;
+    this.#weakest = weakest;
     const { device } = this.#options;
     if (weakest === undefined) return device === undefined ? undefined : this.#open(device, timeoutMs);
     const found = await findWatchdogs(this.#options);

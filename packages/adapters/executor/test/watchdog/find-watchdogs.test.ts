@@ -52,10 +52,12 @@ test('the strongest device is armed, and no weaker one than the kind allows', as
   expect(await watchdog(true).arm(5000, 'hardware')).toBeUndefined();
   const armed = watchdog(true);
   expect([await armed.arm(5000, 'softdog'), isFed(0), isFed(1)]).toEqual([10_000, false, true]);
-  expect((await armed.devices()).map(({ kind, isRunning }) => [kind, isRunning])).toEqual([
-    ['softdog', undefined],
-    ['emulated', true],
-  ]);
+  expect((await armed.devices()).map(({ kind, isRunning, armedFor }) => [kind, isRunning, armedFor])).toEqual(
+    [
+      ['softdog', undefined, undefined],
+      ['emulated', true, 'softdog'],
+    ],
+  );
 });
 
 test('the device that a killed daemon has left running is taken over before a stronger one', async () => {

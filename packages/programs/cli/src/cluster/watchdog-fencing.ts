@@ -129,11 +129,15 @@ export async function awaitWatchdogs(
   isWaitedFor: (node: NodeReport) => boolean,
 ): Promise<string[]> {
   for (const startMs = performance.now(); ; await sleep(POLL_MS)) {
-    const [status, { machines }] = await Promise.all([client.status(), client.machines([])]);
+    // In this order, because a node withdraws its former timeout before it arms anew.
+    const { machines } = await client.machines([]);
+    const status = await client.status();
     const states = status.nodes.filter(isWaitedFor).map(({ name, watchdogMs }) => {
       const { watchdogs = [] } = machines.find(({ node }) => node === name) ?? {};
       const armed = acceptedWatchdogs(watchdogs, weakest ?? 'softdog').find(({ isRunning }) => isRunning);
-      const isDone = weakest ? armed && watchdogMs !== undefined : !armed && watchdogMs === undefined;
+      const isDone = weakest
+        ? armed?.armedFor === weakest && watchdogMs !== undefined
+        : !armed && watchdogMs === undefined;
       return { name, isDone, text: armed ? `${describeWatchdog(armed)} is armed` : 'no watchdog is armed' };
     });
     const pending = states.filter(({ isDone }) => !isDone).map(({ name }) => name);

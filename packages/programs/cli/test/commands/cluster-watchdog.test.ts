@@ -22,7 +22,7 @@ const set = (...options: string[]) => runAt(server.socket, Configure, ['property
 function arm(timeouts: Readonly<Record<string, number>>): void {
   server.machines = ['n1', 'n2'].map((node) => ({
     node,
-    watchdogs: [{ ...DEVICE, isRunning: node in timeouts }],
+    watchdogs: [{ ...DEVICE, ...(node in timeouts && { isRunning: true, armedFor: 'emulated' }) }],
   }));
   server.alter = (status) => ({
     ...status,

@@ -84,6 +84,7 @@ const DETAILS: { readonly [K in keyof MachineFacts]?: codec.Codec<MachineFacts[K
       kind: oneOf(...WATCHDOG_KINDS),
       problem: optional(oneOf(...(Object.keys(WATCHDOG_PROBLEMS) as WatchdogProblem[]))),
       isRunning: optional(flag),
+      armedFor: optional(oneOf(...WATCHDOG_KINDS)),
     }),
   ),
   selinux: lenient({ domain: text, isEnforcing: flag }),
