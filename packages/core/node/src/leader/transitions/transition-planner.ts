@@ -19,6 +19,7 @@ import { AwaitedReports } from '../nodes/awaited-reports.ts';
 import { ShutdownLocks } from '../nodes/shutdown-locks.ts';
 import { OutdatedProbes } from '../ownership/outdated-probes.ts';
 import { ProbeTracker } from '../ownership/probe-tracker.ts';
+import { ResumedProbes } from '../ownership/resumed-probes.ts';
 import { clearFailures, sendReprobe } from './resource-cleanup.ts';
 import { TransitionWalk, type WalkParts } from './transition-walk.ts';
 
@@ -59,6 +60,7 @@ export class TransitionPlanner implements PlannerView {
   readonly #context: NodeContext;
   readonly #parts: PlannerParts;
   readonly #probes: ProbeTracker;
+  readonly #resumed: ResumedProbes;
   readonly #awaited: AwaitedReports;
   readonly #locks: ShutdownLocks;
   readonly #planning: Planning;
@@ -107,6 +109,7 @@ export class TransitionPlanner implements PlannerView {
       parts.schedule.invalidate('the log does not accept entries'),
     );
     this.outdatedProbes = new OutdatedProbes(context, reports, parts.schedule);
+    this.#resumed = new ResumedProbes(context, reports);
     this.#locks = new ShutdownLocks(context, parts.schedule);
     this.#awaited = new AwaitedReports(context, reports);
   }
@@ -204,6 +207,7 @@ export class TransitionPlanner implements PlannerView {
       planned.updateFromResult(answer);
       this.restarts.update(answer);
       this.outdatedProbes.update(answer, computing.configIndex);
+      this.#resumed.update(answer);
       this.stopFencings.update(answer);
       // Before the fencing begins, because its target may be this leader.
       this.#proposeStopFencings();
@@ -374,6 +378,7 @@ export class TransitionPlanner implements PlannerView {
     const { replica } = this.#context;
     let input: ClusterInformation;
     try {
+      this.#resumed.orderDue();
       input = this.#planning.begin(isLookahead);
     } catch (error) {
       this.#failed(error instanceof Error ? error.message : String(error));
