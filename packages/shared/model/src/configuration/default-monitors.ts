@@ -1,3 +1,4 @@
+import { ReferenceIndex } from '../rules/reference-index.ts';
 import { isTrue } from '../values/boolean.ts';
 import { parseDurationMs } from '../values/duration.ts';
 import type { Configuration } from './configuration.ts';
@@ -29,17 +30,14 @@ export function unmonitoredPrimitives(configuration: Configuration): ReadonlyMap
   const known = found.get(configuration);
   if (known) return known;
   const facts = new ConfigurationFacts(configuration);
+  const references = new ReferenceIndex(configuration);
   const all = new Map<string, Unmonitored>();
   for (const own of configuration.resources.flatMap(primitivesOf)) {
     const template = configuration.templates.find(({ id }) => id === own.template);
     const { class: standard, provider, type } = template ?? own;
-    const operations = [...own.operations, ...(template?.operations ?? [])];
-    // Whoever shares operations by reference has thought about them.
-    const hasReference = [own.operationsContainer, template?.operationsContainer, ...operations].some(
-      (each) => each?.idRef !== undefined,
-    );
+    const operations = [own, template ?? []].flat().flatMap((each) => references.operations(each));
     const defined = operations.filter(({ name }) => name === 'monitor');
-    if (standard === 'stonith' || hasReference || defined.some(isDisabled)) continue;
+    if (standard === 'stonith' || defined.some(isDisabled)) continue;
     const monitors = defined.filter((each) => intervalOf(each) > 0);
     const watched = monitors.map(({ attributes }) => roleOf(attributes.role));
     const wanted = facts.promotedRole(own.id) === undefined ? ROLES.slice(0, 1) : ROLES;
@@ -62,6 +60,7 @@ export function withDefaultMonitors(
   const hasDefaultTimeout = configuration.operationDefaults.some(
     ({ rules, pairs }) => rules.length === 0 && pairs.some(({ name }) => name === 'timeout'),
   );
+  const references = new ReferenceIndex(configuration);
   const monitored = (primitive: Primitive): Primitive => {
     const lack = lacking.get(primitive.id);
     const advised = lack && advice[lack.agent];
@@ -78,10 +77,14 @@ export function withDefaultMonitors(
       };
       return { id: `holdfast-${primitive.id}-${role}`, name: 'monitor', attributes, params: [], meta: [] };
     });
-    return { ...primitive, operations: [...primitive.operations, ...added] };
+    // A reference to another primitive's operations would hide the added ones.
+    const { operationsContainer, ...own } = primitive;
+    return operationsContainer?.idRef === undefined
+      ? { ...primitive, operations: [...primitive.operations, ...added] }
+      : { ...own, operations: [...references.operations(primitive), ...added] };
   };
   const within = <T extends Resource>(resource: T): T => {
-    if (resource.kind === 'primitive') return { ...resource, ...monitored(resource) };
+    if (resource.kind === 'primitive') return monitored(resource) as T;
     if (resource.kind === 'group') return { ...resource, members: resource.members.map(monitored) };
     return resource.child ? { ...resource, child: within(resource.child) } : resource;
   };

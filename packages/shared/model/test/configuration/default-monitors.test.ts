@@ -27,6 +27,11 @@ test.each([
   [`${DB} op monitor enabled=false`, []],
   [`${DB} op monitor interval=0 enabled=false`, []],
   ['primitive db ocf:test:other', []],
+  [
+    `primitive a ocf:test:other operations $id=ops op start timeout=9s\n${DB} operations $id-ref=ops`,
+    ['10000ms 20000ms'],
+  ],
+  [`primitive a ocf:test:other operations $id=ops op monitor interval=9s\n${DB} operations $id-ref=ops`, []],
 ])('%j gets the monitors %j', (text, expected) => {
   const { resources } = withDefaultMonitors(readConfiguration(text), ADVICE);
   const added = resources
