@@ -1,6 +1,7 @@
 /*
  * The unit that systemd generates from an init script stays active without processes, because systemd cannot tell a
- * daemon that has died from a script that only loads rules or mounts something. See systemd-sysv-generator(8).
+ * daemon that has died from a script that only loads rules or mounts something. See systemd-sysv-generator(8). A
+ * native unit with `Type=forking` and `RemainAfterExit=yes` does the same.
  *
  * An empty unit therefore counts as dead only with evidence that its script has a daemon. That evidence outlasts a
  * restart of the service, whose new daemon may exit before anything sees it.
@@ -23,7 +24,7 @@ const LOOKS_FOR_PROCESS = /^[^#\n]*\b(?:status_of_proc|pidofproc)\b/m;
 /** A process that ends sooner may be a helper of the start. */
 const DAEMON_MS = 10_000;
 
-/** Whether a unit was generated from an init script, and is active without any process. */
+/** Whether such a unit is active without any process. */
 export function isEmptyScriptUnit(unit: UnitProperties): boolean {
   return isActiveScriptUnit(unit) && unit.SubState === 'exited';
 }
@@ -42,8 +43,9 @@ export async function verdictOfDeadDaemon(
     if (report.timedOut || report.cancelled) throw new Interruption(report);
     return report;
   };
-  const { stdout: script } = await run('/bin/cat', unit.SourcePath);
-  const hasStatus = HAS_STATUS.test(script);
+  const { stdout: script } = await run('/bin/cat', unit.SourcePath || unit.FragmentPath);
+  const isGenerated = unit.SourcePath !== '';
+  const hasStatus = isGenerated && HAS_STATUS.test(script);
   // Another version of the script may have no daemon.
   const record = join(
     unitDirectory,
@@ -57,14 +59,15 @@ export async function verdictOfDeadDaemon(
   const hasDaemon = existsSync(record) || (hasStatus && LOOKS_FOR_PROCESS.test(script));
   // A daemon may run outside its unit, as after `su` or a restart by hand.
   if (!hasDaemon || (hasStatus && (await run(unit.SourcePath, 'status')).code === 0)) return undefined;
-  const problem = `${unit.name} is not running: the processes of its init script have exited`;
+  const processes = isGenerated ? 'the processes of its init script' : 'its processes';
+  const problem = `${unit.name} is not running: ${processes} have exited`;
   // The unit must be stopped before systemd starts it again, so it is failed and not merely stopped.
   return { rcCode: OCF.error, subject: unit, problem };
 }
 
 function isActiveScriptUnit(unit: UnitProperties): boolean {
-  const isGenerated = unit.SourcePath !== '' && unit.Type === 'forking' && unit.RemainAfterExit === 'yes';
-  return isGenerated && unit.ActiveState === 'active' && !hasJob(unit);
+  const outlivesDaemon = unit.Type === 'forking' && unit.RemainAfterExit === 'yes';
+  return outlivesDaemon && unit.ActiveState === 'active' && !hasJob(unit);
 }
 
 function note(record: string): void {

@@ -24,9 +24,15 @@ const NO_STATUS = `case $1 in start|stop) ;; *) touch ${at('misused')}; exit 3 ;
 const install = (script: string) => writeFileSync(at('shop'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 
 /** Runs an operation on the generated unit. It is `running` while it has processes, and `exited` without. */
-function run(operation: string, state: 'running' | 'exited', activeForS = 0, agent = 'systemd:shop') {
+function run(
+  operation: string,
+  state: 'running' | 'exited',
+  activeForS = 0,
+  agent = 'systemd:shop',
+  file = 'SourcePath',
+) {
   const sinceUs = process.hrtime.bigint() / 1000n - BigInt(activeForS * 1e6);
-  const properties = `Id=shop.service,Type=forking,RemainAfterExit=yes,SourcePath=${at('shop')},ActiveState=active`;
+  const properties = `Id=shop.service,Type=forking,RemainAfterExit=yes,${file}=${at('shop')},ActiveState=active`;
   const shown = `${properties},SubState=${state},ActiveEnterTimestampMonotonic=${sinceUs}\n`;
   writeFileSync(at('shown'), shown.replaceAll(',', '\n'));
   return host.run(agent, operation, { intervalMs: operation === 'monitor' ? 10_000 : 0 });
@@ -93,4 +99,15 @@ test('a script that has been replaced need not have the daemon of the old one', 
   await run('monitor', 'running', 30);
   install(NO_STATUS);
   expect(await run('start', 'exited')).toMatchObject({ rcCode: OCF.ok });
+});
+
+test('a native unit that remains after its exit fails too, once it has shown a daemon', async () => {
+  install('[Service]\nType=forking\nExecReload=/bin/shop status)');
+  const monitor = (state: 'running' | 'exited') => run('monitor', state, 30, 'systemd:shop', 'FragmentPath');
+  expect(await monitor('exited')).toMatchObject({ rcCode: OCF.ok });
+  expect(await monitor('running')).toMatchObject({ rcCode: OCF.ok });
+  expect(await monitor('exited')).toMatchObject({
+    rcCode: OCF.error,
+    exitReason: 'shop.service is not running: its processes have exited',
+  });
 });
