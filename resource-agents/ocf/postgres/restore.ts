@@ -19,6 +19,7 @@ import { backupsOf, Repository } from './pgbackrest.ts';
 import { MODEST, withPrivateServer } from './private-server.ts';
 import { TARGETS } from './recovery-target.ts';
 import { backupBefore, timelineAt } from './restore-target.ts';
+import { carryOverLogins } from './roles.ts';
 import { query } from './server-status.ts';
 import {
   copyAsServer,
@@ -245,7 +246,9 @@ async function recover(
         `the recovery ends inside DROP DATABASE ${dropped}, which leaves that database unusable: ` +
           `give a time before the last commit that it has replayed${lastCommit ? `, at ${lastCommit}` : ''}`,
       );
-    return { lastCommit, nextTransaction: Number(await query(built, NEXT_TRANSACTION)) };
+    const nextTransaction = Number(await query(built, NEXT_TRANSACTION));
+    await carryOverLogins(context, built);
+    return { lastCommit, nextTransaction };
   });
   for (const name of placeholders) rmSync(join(wal, name), { force: true });
   // The archive may have other content under the name of an earlier timeline's last file, and would refuse it for good.

@@ -96,18 +96,54 @@ export async function nextLogin(context: Context, password: string): Promise<App
   const isOwn = `select not exists (${roleExists(login)} and not pg_has_role(oid, ${text(database)}, 'member'))`;
   if ((await query(context, isOwn)) !== 't')
     throw new AgentError(`the role ${login} is in use for something else`);
-  // Whatever the second login creates must belong to the owner.
-  const create = `create role ${name(login)} login in role ${name(database)}; alter role ${name(login)} set role ${text(database)}`;
   const carried = await carryOverStatements(context, { owner: database, current: own.login, next: login });
   await runScript(
     context,
     `begin;
-    ${unless(roleExists(login), create)}
+    ${unless(roleExists(login), creationOf(login, database))}
     ${carried.join('\n')}
     alter role ${name(login)} login password ${text(scramVerifier(password))};
     commit;`,
   );
   return { database, login, port: localEndpoint(context).port, isNew: true };
+}
+
+/** Whatever the second login creates must belong to the owner. */
+function creationOf(login: string, owner: string): string {
+  return `create role ${name(login)} login in role ${name(owner)}; alter role ${name(login)} set role ${text(owner)}`;
+}
+
+/**
+ * Gives the application of recovered data its present logins. Its earlier password may have been rotated because it
+ * had leaked. Does nothing if the present server cannot say, or has another application. @throws AgentError
+ */
+export async function carryOverLogins(present: Context, recovered: Context): Promise<void> {
+  const [own] = await applications(present).catch(() => []);
+  const [earlier] = await applications(recovered);
+  if (!own?.login || own.database !== earlier?.database) return;
+  const { database } = own;
+  const second = secondLogin(database);
+  const verifiers: Record<string, string | null> = JSON.parse(
+    await query(
+      present,
+      `select json_object_agg(rolname, rolpassword) from pg_authid where rolname = ${text(database)}
+        or rolname = ${text(second)} and pg_has_role(oid, ${text(database)}, 'member')`,
+    ),
+  );
+  const isNew =
+    second in verifiers && (await query(recovered, `select exists (${roleExists(second)})`)) === 'f';
+  const settings = isNew
+    ? await carryOverStatements(recovered, { owner: database, current: database, next: second })
+    : [];
+  const passwords = Object.entries(verifiers).map(
+    ([login, verifier]) =>
+      `alter role ${name(login)} password ${verifier === null ? 'null' : text(verifier)};`,
+  );
+  await runScript(
+    recovered,
+    `begin; ${isNew ? `${creationOf(second, database)};` : ''} ${[...settings, ...passwords].join('\n')}
+    comment on role ${name(database)} is ${text(`${MARK}${own.login}`)}; commit;`,
+  );
 }
 
 /** Records that the operator has seen the password of a login. @throws AgentError */

@@ -118,7 +118,12 @@ describe.skipIf(reason)('changes to the hosts of PostgreSQL, in German', { timeo
     await pause(1000);
     const time = await sql('select now()');
     await sql('delete from orders');
+    // The application keeps the login that it has now, and a password that has leaked stays invalid.
+    const leaked = url;
+    url = /^postgresql:\S+/m.exec(await holdfast('db rotate'))?.[0] ?? '';
+    await holdfast(`db psql -- -c 'alter role app password null'`);
     expect(await holdfast(`db restore --time "${time}" --yes`)).toContain('its last commit is of');
+    await expect(cluster.network.run('psql', leaked, '-Xwc', 'select')).rejects.toThrow(/Passwor/);
     await expectOrder();
     await healthy();
   });
