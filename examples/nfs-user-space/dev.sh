@@ -15,7 +15,8 @@ prepare() {
   cat > /mnt/ganesha.conf << 'END'
 NFS_Core_Param { Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false; }
 NFSv4 { Lease_Lifetime = 10; Grace_Period = 15; RecoveryBackend = fs; RecoveryRoot = /srv/nfs/clients; }
-Export { Export_Id = 1; Path = /srv/nfs/export; Pseudo = /export; Access_Type = RW; FSAL { Name = VFS; } }
+Export { Export_Id = 1; Path = /srv/nfs/export; Pseudo = /export; FSAL { Name = VFS; }
+         Client { Clients = 10.77.2.0/24; Access_Type = RW; } }
 END
   umount /mnt
 }
