@@ -152,6 +152,18 @@ describe('a service', () => {
     },
   );
 
+  test.skipIf(isMissing({ root: isRoot }, 'another user'))(
+    'does not start if another user can replace the program of its check',
+    async () => {
+      const [script, mark] = [join(agents.directory, 'check'), join(agents.directory, 'ran')];
+      sh(`printf '#!/bin/sh\\ntouch ${mark}\\n' > ${script}; chmod 755 ${script}; chown nobody ${script}`);
+      const parameters = { command: `${script} && exec sleep 64`, ready_command: script };
+      const { exitReason } = await agents.expectCode('service', 'start', parameters, 1);
+      expect(exitReason).toContain('set ready_user');
+      expect(sh(`ls ${agents.directory}`)).not.toContain('ran');
+    },
+  );
+
   test('rejects invalid parameters', async () => {
     const base = { command: 'true' };
     await agents.expectCode('service', 'validate-all', { ...base, ready_tcp: 'nowhere' }, 6);

@@ -144,6 +144,9 @@ export const service = defineAgent({
   },
 
   async start(context) {
+    // The command may run the same program as the check.
+    const unsafe = await unsafeRootCheck(context);
+    if (unsafe) throw new AgentError(unsafe.stderr);
     const supervised = new SupervisedProcess(context);
     const startupError = watchForErrorLine(logFileOf(context));
     startupErrors.set(context, startupError);
@@ -220,14 +223,20 @@ async function identityOf(user: string | undefined): Promise<Identity> {
   return identity;
 }
 
+/** Returns the refusal of a check that would run as root without being asked to, and that another user can replace. */
+async function unsafeRootCheck({ parameters }: Context): ReturnType<typeof unsafeCheck> {
+  const { user, ready_user, ready_command } = parameters;
+  const isRoot = ready_command && ready_user === undefined && (await identityOf(user)).uid === undefined;
+  return isRoot ? unsafeCheck(parameters) : undefined;
+}
+
 function readinessProblem(context: Context): Promise<string | undefined> {
   requireValidChecks(context);
   const timeoutMs = Math.max(1, Math.min(context.parameters.ready_timeout, context.remainingMs));
   const { user, ready_user = user } = context.parameters;
   return serviceProblem(context.parameters, timeoutMs, async (file, args, env) => {
     const identity = await identityOf(ready_user);
-    const isRoot = context.parameters.ready_user === undefined && identity.uid === undefined;
-    const unsafe = isRoot && (await unsafeCheck(context.parameters));
+    const unsafe = await unsafeRootCheck(context);
     if (unsafe) return unsafe;
     const { code, stderr } = await context.run(file, args, {
       timeoutMs,
