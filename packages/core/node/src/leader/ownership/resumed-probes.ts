@@ -1,13 +1,15 @@
-import type { ReportRegistry } from '@holdfast/cluster-state';
+import { provesStopped, type ReportRegistry } from '@holdfast/cluster-state';
+import { ownershipSubject } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/planning';
 import type { Uses } from '../../node-context.ts';
-import { historyIdsOf, orderReprobe } from '../transitions/resource-cleanup.ts';
+import { sendReprobe } from '../transitions/resource-cleanup.ts';
 
 type Context = Uses<'outbox' | 'replica' | 'maintenanceScope'>;
 
 /**
  * Probes again what the cluster manages again after a maintenance. An operator may have moved it by hand, and its
- * recovery would then start a second instance.
+ * recovery would then start a second instance. An active instance is left to its monitor, because a probe that hangs
+ * would hold up its stop.
  */
 export class ResumedProbes {
   readonly #context: Context;
@@ -36,16 +38,20 @@ export class ResumedProbes {
     const { maintenanceScope, replica } = context;
     if (this.#nodes.size + this.#instances.size === 0 || maintenanceScope.coversCluster) return;
     const nodes = [...this.#nodes].filter((node) => !maintenanceScope.coversNode(node));
-    for (const node of nodes) {
-      this.#nodes.delete(node);
-      orderReprobe(context, this.#reports, { resource: null, node });
-    }
     const resumed = [...this.#instances].filter(([id, node]) => !maintenanceScope.coversInstance(id, node));
+    if (nodes.length + resumed.length === 0) return;
+    for (const node of nodes) this.#nodes.delete(node);
     for (const [id] of resumed) this.#instances.delete(id);
-    const others = [...replica.state.members.keys()].filter((node) => !nodes.includes(node));
-    if (others.length === 0) return;
-    const definitions = new Set(resumed.flatMap(([id]) => replica.facts.definitionOf(id)?.id ?? []));
-    for (const resource of [...definitions].flatMap((id) => historyIdsOf(context, this.#reports, id)))
-      for (const node of others) orderReprobe(context, this.#reports, { resource, node });
+    const definitionOf = (id: string) => replica.facts.definitionOf(ownershipSubject(id).resource)?.id;
+    const definitions = new Set(resumed.map(([id]) => definitionOf(id)));
+    for (const { name, status } of replica.state.members.values()) {
+      if (status !== 'admitted') continue;
+      for (const history of [...(this.#reports.get(name)?.histories.values() ?? [])]) {
+        const isResumed = nodes.includes(name) || definitions.has(definitionOf(history.id));
+        if (!isResumed || !provesStopped(history)) continue;
+        this.#reports.forget(name, history.id);
+        sendReprobe(context, name, history.id);
+      }
+    }
   }
 }

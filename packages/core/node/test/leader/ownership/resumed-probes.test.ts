@@ -44,3 +44,14 @@ test('a service that nobody has touched is neither stopped nor started', () => {
   expect(cluster.takeOperations().filter((each) => /start|stop/.test(each))).toEqual([]);
   expect(cluster.status().failures).toEqual([]);
 });
+
+test('a failed start still counts after the new probe, and keeps its node banned', () => {
+  const cluster = new CrmCluster('');
+  cluster.faults.set('n1 start web', 1);
+  cluster.load(`${web()}\nlocation home web 100: n1`, 5000);
+  cluster.maintenance(true);
+  cluster.maintenance(false);
+  cluster.run(5000);
+  expect(cluster.status().failures).toMatchObject([{ node: 'n1', operation: 'start', failCount: 1_000_000 }]);
+  expect(cluster.where('web')).toEqual(['n2']);
+});
