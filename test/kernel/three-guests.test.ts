@@ -93,7 +93,7 @@ scenario("the tutorial's database survives a pulled plug", async () => {
     const line = withToken(step.command, token)
       .replace('192.0.2.20', ADDRESS)
       .replace('cluster init', `$& --detection-timeout ${DETECTION_MS}ms`);
-    const output = await run(step.node.replace('m', 'node') as Guest, `${line} --timeout 120`);
+    const output = await run(step.node.replace('m', 'node') as Guest, `${line} --timeout 120`, 850);
     expect(missingLines(step, output.replaceAll(/\bnode(?=\d)/g, 'm')), output).toEqual([]);
     token = /hf1\.\S+/.exec(output)?.[0] ?? token;
     url = /^postgresql:\S+/m.exec(output)?.[0] ?? url;

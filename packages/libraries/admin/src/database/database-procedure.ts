@@ -8,6 +8,12 @@ import { DatabaseState, readCluster } from './database-state.ts';
 import { type LingeringConstraints, type Placement, TemporaryConstraints } from './temporary-constraints.ts';
 
 const POLL_MS = 300;
+/**
+ * On a slow host, the pause is this many times as long as a read. The daemon has priority over the agents, and would
+ * otherwise answer reads while the work that is waited for starves.
+ */
+const PAUSE_PER_READ = 3;
+const MAX_POLL_MS = 5000;
 const PROGRESS_MS = 15_000;
 /** How long a failed precondition is rechecked, because the agents' reports can be a few seconds old. */
 const PRECONDITION_TIMEOUT_MS = 12_000;
@@ -173,11 +179,17 @@ export class DatabaseProcedure {
 
   async #poll(timeoutMs: number, check: Check): Promise<{ state?: DatabaseState; missing: string }> {
     const deadlineMs = performance.now() + timeoutMs;
-    for (let progressMs = performance.now() + PROGRESS_MS; ; await sleep(POLL_MS)) {
+    let [pauseMs, lastReadMs] = [POLL_MS, 0];
+    for (let progressMs = performance.now() + PROGRESS_MS; ; await sleep(pauseMs)) {
       let missing: string | undefined;
       try {
         if (this.#lease && performance.now() >= this.#lease.dueMs) await this.keep(this.#lease.placement);
+        const beganMs = performance.now();
         const state = await this.read();
+        const readMs = performance.now() - beganMs;
+        // One slow read may only have waited for an election.
+        pauseMs = Math.min(MAX_POLL_MS, Math.max(POLL_MS, PAUSE_PER_READ * Math.min(readMs, lastReadMs)));
+        lastReadMs = readMs;
         missing = await check(state);
         if (missing === undefined) return { state, missing: '' };
       } catch (error) {
