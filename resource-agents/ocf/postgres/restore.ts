@@ -83,7 +83,11 @@ export async function stageRestore(context: Context, progress: Progress): Promis
     await takePresentFiles(context, pgdata);
     const isSame = (await readControl(built)).system === system;
     const highest = isSame ? nextTimeline(present.timeline, system, [record?.since]) - 1 : 0;
-    const { lastCommit, nextTransaction } = await recover(context, built, { timeline, highest, progress });
+    const { lastCommit, nextTransaction, hasOldLogins } = await recover(context, built, {
+      timeline,
+      highest,
+      progress,
+    });
     const staged = await stage(context, built, {
       previousSystem: system,
       previousTimeline: present.timeline,
@@ -95,6 +99,7 @@ export async function stageRestore(context: Context, progress: Progress): Promis
       ...staged,
       replaces: present,
       ...(lastCommit && { lastCommit }),
+      ...(hasOldLogins && { hasOldLogins }),
       ...(later >= 0 && { laterTransactions: later }),
     };
   });
@@ -222,7 +227,11 @@ async function recover(
     highest,
     progress,
   }: { readonly timeline: number; readonly highest: number; readonly progress: Progress },
-): Promise<{ readonly lastCommit: string | undefined; readonly nextTransaction: number }> {
+): Promise<{
+  readonly lastCommit: string | undefined;
+  readonly nextTransaction: number;
+  readonly hasOldLogins: boolean;
+}> {
   const { pgdata } = built.parameters;
   if (hasTablespaces(pgdata))
     throw new AgentError('the backup has a tablespace, which the command cannot restore');
@@ -247,8 +256,7 @@ async function recover(
           `give a time before the last commit that it has replayed${lastCommit ? `, at ${lastCommit}` : ''}`,
       );
     const nextTransaction = Number(await query(built, NEXT_TRANSACTION));
-    await carryOverLogins(context, built);
-    return { lastCommit, nextTransaction };
+    return { lastCommit, nextTransaction, hasOldLogins: !(await carryOverLogins(context, built)) };
   });
   for (const name of placeholders) rmSync(join(wal, name), { force: true });
   // The archive may have other content under the name of an earlier timeline's last file, and would refuse it for good.

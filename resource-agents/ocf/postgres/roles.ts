@@ -115,12 +115,15 @@ function creationOf(login: string, owner: string): string {
 
 /**
  * Gives the application of recovered data its present logins. Its earlier password may have been rotated because it
- * had leaked. Does nothing if the present server cannot say, or has another application. @throws AgentError
+ * had leaked. Returns false if the present server cannot say, which must not prevent its restore. @throws AgentError
  */
-export async function carryOverLogins(present: Context, recovered: Context): Promise<void> {
-  const [own] = await applications(present).catch(() => []);
+export async function carryOverLogins(present: Context, recovered: Context): Promise<boolean> {
   const [earlier] = await applications(recovered);
-  if (!own?.login || own.database !== earlier?.database) return;
+  if (!earlier) return true;
+  const known = await applications(present).catch(() => undefined);
+  if (!known) return false;
+  const [own] = known;
+  if (!own?.login || own.database !== earlier.database) return true;
   const { database } = own;
   const second = secondLogin(database);
   const verifiers: Record<string, string | null> = JSON.parse(
@@ -144,6 +147,7 @@ export async function carryOverLogins(present: Context, recovered: Context): Pro
     `begin; ${isNew ? `${creationOf(second, database)};` : ''} ${[...settings, ...passwords].join('\n')}
     comment on role ${name(database)} is ${text(`${MARK}${own.login}`)}; commit;`,
   );
+  return true;
 }
 
 /** Records that the operator has seen the password of a login. @throws AgentError */

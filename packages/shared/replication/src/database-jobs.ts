@@ -36,6 +36,8 @@ export interface RestoredData extends StagedData {
   readonly lastCommit?: string;
   /** The number of transaction IDs that the present data has used beyond these. Absent if that is unknown. */
   readonly laterTransactions?: number;
+  /** Whether the application's logins have their earlier passwords, because the present server did not answer. */
+  readonly hasOldLogins?: boolean;
 }
 
 /** What the step `versions` finds on a node. */

@@ -159,6 +159,11 @@ function stepsOf(
       ? `give up every commit that the restored data lacks${amount}`
       : `give up every commit after ${time}${amount}${unsaved}`,
     `make the restored data the primary on ${node}${lastCommit ? `; its last commit is of ${lastCommit}` : ''}`,
+    ...(data.hasOldLogins
+      ? [
+          'bring back the passwords of that time, because the present ones cannot be read; "holdfast db rotate" sets a new one',
+        ]
+      : []),
     'move the present data aside on every node, and build new replicas',
     ...(absent.length > 0 ? [`do that on ${absent.join(', ')} when the database runs there again`] : []),
   ];
