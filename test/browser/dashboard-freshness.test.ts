@@ -137,11 +137,11 @@ describe.skipIf(reason)('what the dashboard says is true', () => {
     await onBoth((page) => page.keyboard.press('Escape'));
     await holdfast('configure', 'property incident-delay=1s');
     const repairWeb = await sabotage('web');
-    incident = await until(
-      'an incident about web',
-      STEP_MS,
-      async () => (await status()).incidents?.find(({ cause }) => cause?.includes('missing-web'))?.id,
-    );
+    // A dependent may join the incident after it has opened, which the longer delay below would prevent.
+    incident = await until('an incident about web and visitors', STEP_MS, async () => {
+      const found = (await status()).incidents?.find(({ cause }) => cause?.includes('missing-web'));
+      return found?.resources.includes('visitors') ? found.id : undefined;
+    });
     // The delay is also the time for which a recovery is watched.
     await holdfast('configure', 'property incident-delay=1h');
     const repairVisitors = await sabotage('visitors');
