@@ -1,6 +1,7 @@
 /*
  * Gives the programs of one container a wall clock of their own, which Linux cannot. Preloaded, it adds the seconds in
  * OFFSET_FILE (64 bits, native byte order) to the time, and subtracts them from the deadlines that go to the kernel.
+ * If STEPS_MONOTONIC is 1, the monotonic clocks are stepped too, as those of a guest that was paused are.
  */
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -30,14 +31,16 @@ __attribute__((constructor)) static void map_offset(void) {
 
 /* No duration and no monotonic time reaches 30 years, so such a value is a time of the wall clock. */
 static struct timespec for_kernel(struct timespec time) {
-  if (time.tv_sec > 1000000000) time.tv_sec -= *offset;
+  if (STEPS_MONOTONIC || time.tv_sec > 1000000000) time.tv_sec -= *offset;
   return time;
 }
 
 int clock_gettime(clockid_t clock, struct timespec *now) {
   REAL(clock_gettime);
   int result = real(clock, now);
-  if (result == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)) now->tv_sec += *offset;
+  int is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+  int is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE || clock == CLOCK_BOOTTIME;
+  if (result == 0 && (is_wall || (STEPS_MONOTONIC && is_monotonic))) now->tv_sec += *offset;
   return result;
 }
 

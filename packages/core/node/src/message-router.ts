@@ -26,6 +26,9 @@ type Context = Uses<
   | 'nowMs'
 >;
 
+/** Older daemons reject a frame that contains the notice. */
+const FENCED_NOTICE_LEVEL = 11;
+
 /** Raft replies that count towards the recipient's majority. */
 const SUPPORT: ReadonlySet<Message['type']> = new Set([
   'pre-vote-reply',
@@ -71,6 +74,7 @@ export class MessageRouter {
     const { rollback } = this.#to;
     const usable = rollback.screenEnvelope(from, envelope);
     if (usable === 'all') {
+      this.#tellIfFenced(from, link, envelope);
       for (const part of envelope.parts) {
         if (!rollback.receive(from, envelope.life, part)) this.receivePart(from, link, part);
       }
@@ -84,6 +88,19 @@ export class MessageRouter {
         else rollback.hold(from, () => this.receivePart(from, link, part));
       }
     }
+  }
+
+  /**
+   * Answers the heartbeat of a fenced incarnation, as of a guest that was paused together with its watchdog. The log
+   * would tell it only through a leader, and only after its disk had stored every entry that it has missed.
+   */
+  #tellIfFenced(from: string, link: number, { incarnation, parts }: Envelope): void {
+    const { members, featureLevel } = this.#context.replica.state;
+    const record = members.get(from);
+    if (record?.status !== 'fenced' || record.incarnation !== incarnation) return;
+    if (featureLevel < FENCED_NOTICE_LEVEL || record.peerId !== this.#to.members.peerIdOf(from)) return;
+    if (parts.some(({ kind }) => kind === 'membership'))
+      this.#context.outbox.send(from, { kind: 'fenced', incarnation }, link);
   }
 
   /** Discards the incarnation state of a name that now belongs to a new node. */
@@ -214,6 +231,9 @@ export class MessageRouter {
         return;
       case 'roster':
         this.#to.members.handleRoster(part);
+        return;
+      case 'fenced':
+        if (part.incarnation === this.#context.incarnation) this.#to.shutdown.fenced();
         return;
       case 'released':
         if (part.incarnation === this.#context.incarnation) this.#to.shutdown.released(part.unconfirmed);

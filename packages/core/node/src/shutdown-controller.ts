@@ -76,7 +76,7 @@ export class ShutdownController {
       this.#raising = true;
       this.#raiseIncarnation(record.incarnation);
     } else if (record.incarnation === incarnation && record.status === 'fenced') {
-      this.#reactToFencing();
+      this.fenced();
     } else if (record.incarnation === incarnation && record.status === 'left') {
       this.released();
     }
@@ -111,7 +111,7 @@ export class ShutdownController {
   }
 
   /** Applies `fence-reaction`: `stop` stops the services and then the daemon, `panic` resets the host. */
-  #reactToFencing(): void {
+  fenced(): void {
     const { outbox, replica, lifecycle } = this.#context;
     if (lifecycle.state !== 'fenced' && lifecycle.send('fenced'))
       outbox.log('error', 'fenced-alive', 'this node was fenced but is still running', {});
@@ -130,7 +130,7 @@ export class ShutdownController {
       this.#leaveWithin(STOP_ALL_MS);
       this.#context.dirtyFlags.dirty = true;
     }
-    if (lifecycle.state === 'fenced') this.#reactToFencing();
+    if (lifecycle.state === 'fenced') this.fenced();
     if (this.#hasClusterStopped()) this.exit(true, 'the cluster has stopped');
     if (this.#hasStoppedAlone()) this.exit(true, 'the node has stopped its resources without a leader');
     if (!timers.hasPassed('shutdown', this.#deadlineMs)) return;

@@ -29,6 +29,10 @@ export class InMemoryHost {
   watchdogOwner = 0;
   /** Whether the daemon is paused. Its inputs are queued in the meantime. */
   paused = false;
+  /** Since when the whole host has been frozen, on the world's clock. */
+  frozenAtMs: number | undefined;
+  /** The time by which freezes have put the host's clocks behind the world's, in milliseconds. */
+  lagMs = 0;
   readonly held: (() => void)[] = [];
   readonly logs: string[] = [];
   /** The causes of the transitions that this node has computed. */

@@ -205,6 +205,22 @@ export class InMemoryWorld {
     for (const deliver of host.held.splice(0)) deliver();
   }
 
+  /** Stops a host as a hypervisor does: its clocks and its watchdog stand still, and it receives no message. */
+  freeze(name: string): void {
+    this.pause(name);
+    this.host(name).frozenAtMs = this.nowMs;
+    this.host(name).watchdogRound++;
+  }
+
+  thaw(name: string): void {
+    const host = this.host(name);
+    host.lagMs += this.nowMs - (host.frozenAtMs ?? this.nowMs);
+    host.frozenAtMs = undefined;
+    this.#watchdog(host, 'pet', 0);
+    this.resume(name);
+    this.feed(host, { kind: 'tick' });
+  }
+
   /** Schedules a callback after a delay in virtual time. */
   after(delayMs: number, run: () => void): void {
     this.#at(this.nowMs + delayMs, run);
@@ -249,22 +265,23 @@ export class InMemoryWorld {
 
   feed(host: InMemoryHost, input: TimelessInput): void {
     const { node } = host;
-    if (!node) return;
+    if (!node || (host.frozenAtMs !== undefined && input.kind === 'message')) return;
     if (host.paused) {
       if (host.held.length < 1000) host.held.push(() => this.feed(host, input));
       return;
     }
     this.steps++;
-    const wallMs = 1_900_000_000_000 + this.nowMs + (this.wallOffsets.get(host.name) ?? 0);
-    const stamped = { ...input, nowMs: this.nowMs, wallMs } as NodeInput;
+    const nowMs = this.nowMs - host.lagMs;
+    const wallMs = 1_900_000_000_000 + nowMs + (this.wallOffsets.get(host.name) ?? 0);
+    const stamped = { ...input, nowMs, wallMs } as NodeInput;
     const { generation } = host;
     for (const output of this.#step(host, stamped))
       if (host.generation === generation) this.#execute(host, output);
     if (host.generation !== generation) return;
     const dueMs = node.nextDeadlineMs();
     if (Number.isFinite(dueMs)) {
-      this.#at(Math.max(dueMs, this.nowMs), () => {
-        if (host.generation === generation && node.nextDeadlineMs() <= this.nowMs)
+      this.#at(Math.max(dueMs + host.lagMs, this.nowMs), () => {
+        if (host.generation === generation && node.nextDeadlineMs() + host.lagMs <= this.nowMs)
           this.feed(host, { kind: 'tick' });
       });
     }

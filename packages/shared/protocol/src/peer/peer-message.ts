@@ -272,6 +272,12 @@ export interface LeaveReleased {
   readonly unconfirmed?: readonly string[];
 }
 
+/** Tells a running incarnation that the log records it as fenced. Any node sends it, from feature level 11. */
+export interface FencedNotice {
+  readonly kind: 'fenced';
+  readonly incarnation: number;
+}
+
 /** Notifies a node, under its old cluster identity, that a forced recovery has excluded it (rule 10). */
 export interface BarredNotice {
   readonly kind: 'barred';
@@ -321,6 +327,7 @@ export type PeerMessage =
   | ForwardedResponse
   | LeaveWish
   | LeaveReleased
+  | FencedNotice
   | BarredNotice
   | PledgeNews
   | RememberedLife

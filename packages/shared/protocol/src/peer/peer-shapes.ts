@@ -202,6 +202,7 @@ const VALIDATORS: Validators = {
   }),
   leave: shape({ incarnation: count, demote: flag }),
   released: shape({ incarnation: count, unconfirmed: optional(list(name)) }),
+  fenced: shape({ incarnation: count }),
   barred: shape({ cluster: name }),
   pledge: shape({ pledge }),
   remembered: shape({ peerId: name, incarnation: count, life: name, pledge: nullable(pledge) }),
