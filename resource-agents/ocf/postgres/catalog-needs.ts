@@ -1,4 +1,5 @@
 import type { Lack } from '../../shared/database/lacks.ts';
+import { versionOf } from '../../shared/database/server-programs.ts';
 import { findUnloadable, type LibraryFault } from './library-trial.ts';
 import type { Context } from './parameters.ts';
 import { monitorQuery, queryDatabase, serverErrorIn } from './server-status.ts';
@@ -21,19 +22,34 @@ const DATABASES = `select coalesce(json_agg(json_build_object('id', oid::text, '
     'isFirstOfLocale', place = 1) order by oid), '[]')
   from (select oid, datname, row_number() over (partition by datcollate, datctype, encoding order by oid) as place
     from pg_database where datallowconn and not datistemplate and datconnlimit <> -2) each`;
-/** Names the libraries of the functions, as pg_upgrade does, and compares two strings in each used collation. */
-const NEEDS = `select json_build_object(
+const USED_COLLATIONS = "select refobjid from pg_depend where refclassid = 'pg_collation'::regclass";
+/** PostgreSQL records the version of a database's default collation from version 15 on. */
+const DEFAULT_COLLATION = `union all select datcollversion, pg_database_collation_actual_version(oid)
+  from pg_database where datname = current_database()`;
+
+/**
+ * Names the libraries of the functions, as pg_upgrade does, and compares two strings in each used collation. Lists this
+ * host's versions of the collations for which the data records another.
+ */
+function needsQuery({ parameters }: Context): string {
+  return `select json_build_object(
   'libraries', array(select distinct probin from pg_proc where oid >= 16384 and probin is not null
     and prolang = (select oid from pg_language where lanname = 'c')),
   'collations', (select count(query_to_xml(format('select ''a'' < ''b'' collate %I.%I', nspname, collname), false, true, ''))
-    from pg_collation c join pg_namespace n on n.oid = collnamespace
-    where c.oid in (select refobjid from pg_depend where refclassid = 'pg_collation'::regclass)))`;
+    from pg_collation c join pg_namespace n on n.oid = collnamespace where c.oid in (${USED_COLLATIONS})),
+  'otherVersions', array(select distinct actual from (
+      select collversion, pg_collation_actual_version(oid) from pg_collation where oid in (${USED_COLLATIONS})
+      ${Number(versionOf(parameters.pgdata)) >= 15 ? DEFAULT_COLLATION : ''}
+    ) each (recorded, actual) where recorded <> actual))`;
+}
 
 /** What the last session in a database has found. */
 interface Visit {
   /** The number of its round. */
   readonly round: number;
   readonly libraries: readonly string[];
+  /** This host's versions of the collations by whose other versions the indexes are sorted. */
+  readonly otherVersions?: readonly string[];
   /** Why the database cannot be used. */
   readonly problem?: string;
 }
@@ -101,20 +117,27 @@ export function catalogLacks({ visits, unloadable }: CatalogNeeds): Lack[] {
     const reason = `its programs have been replaced, and ${library} does not load: run holdfast db restart`;
     return [{ key, reason, isCertain: true }];
   };
-  return Object.entries(visits).flatMap(([id, { libraries, problem }]) => [
+  // One lack stands for all databases, because an upgrade of the host affects them alike.
+  const versions = new Set(Object.values(visits).flatMap(({ otherVersions = [] }) => otherVersions));
+  const ofCollations = [...versions].map((version) => ({
+    key: `collation ${version}`,
+    reason:
+      `its collations have version ${version}, but the indexes are sorted by another: use one release of the ` +
+      'operating system on all nodes, and if that is new, reindex and refresh the collation versions',
+  }));
+  const ofDatabases = Object.entries(visits).flatMap(([id, { libraries, problem }]) => [
     ...(problem === undefined ? [] : [{ key: id, reason: problem }]),
     ...libraries.flatMap((each) => ofLibrary(id, each)),
   ]);
+  return [...ofDatabases, ...ofCollations];
 }
 
 /** Returns undefined if the attempt has shown nothing. */
 async function visit(context: Context, { name }: Database): Promise<Omit<Visit, 'round'> | undefined> {
   try {
-    const { libraries } = JSON.parse(await queryDatabase(context, name, NEEDS, QUERY_MS)) as Pick<
-      Visit,
-      'libraries'
-    >;
-    return { libraries };
+    const answer = await queryDatabase(context, name, needsQuery(context), QUERY_MS);
+    const { libraries, otherVersions = [] } = JSON.parse(answer) as Omit<Visit, 'round'>;
+    return { libraries, otherVersions };
   } catch (error) {
     const cause = await conclusiveError(context, error);
     if (cause === undefined) return undefined;

@@ -149,6 +149,21 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
       });
     });
 
+    test('a replica whose C library has another version comes last', async () => {
+      const restartWith = async (symbols: Readonly<Record<string, string>>) => {
+        upgrade(n2, symbols);
+        await run(n2, 'stop', 'start');
+      };
+      // The server then takes the word "stable" for the version.
+      await restartWith({ gnu_get_libc_version: 'gnu_get_libc_release' });
+      try {
+        await eventually(unfit).toEqual(['', expect.stringContaining('collations have version stable'), '']);
+        expect(scores()).toEqual(['1000', '5', '100']);
+      } finally {
+        await restartWith({ gnu_get_libc_release: 'gnu_get_libc_version' });
+      }
+    });
+
     test('what the primary lacks too counts against nobody', async () => {
       n1.query(
         "set check_function_bodies = off; create function gone() returns int language c as '\\$libdir/citext', 'citext_eq'",
