@@ -1,6 +1,14 @@
 // @module-tag system
 
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { executeAction } from '@holdfast/agent-sdk';
@@ -14,7 +22,7 @@ afterAll(() => agents.stop());
 
 describe('a data directory', () => {
   const directory = join(agents.directory, 'shared');
-  const act = (node: string, action: string) =>
+  const act = (node: string, action: string, environment = {}) =>
     executeAction(dataDirectory, {
       action,
       environment: {
@@ -22,6 +30,7 @@ describe('a data directory', () => {
         OCF_RESKEY_directory: directory,
         HOLDFAST_NODE: node,
         HA_RSCTMP: join(agents.directory, node),
+        ...environment,
       },
       log: () => {},
     });
@@ -43,6 +52,22 @@ describe('a data directory', () => {
     expect(await act('n2', 'monitor')).toEqual({ code: 7 });
     renameSync(join(agents.directory, 'lost'), join(agents.directory, 'n2'));
     expect(await act('n2', 'stop')).toEqual({ code: 0 });
+  });
+
+  test('is not created in place of a volume that is not mounted', async () => {
+    const volume = join(agents.directory, 'a volume');
+    const fstab = join(agents.directory, 'fstab');
+    mkdirSync(volume, { recursive: true });
+    symlinkSync(volume, join(agents.directory, 'link'));
+    const entries = ['/', '/proc', 'none', volume.replace(' ', '\\040')];
+    writeFileSync(fstab, entries.map((each) => `/dev/x ${each} ext4 nofail 0 0\n`).join(''));
+    const start = (path: string) => act('n1', 'start', { OCF_RESKEY_directory: path, LIBMOUNT_FSTAB: fstab });
+    for (const path of [volume, `${volume}/web/files`, join(agents.directory, 'link/web')])
+      expect(await start(path)).toEqual({ code: 1, reason: expect.stringContaining('not mounted') });
+    expect(readdirSync(volume)).toEqual([]);
+    expect(await start(`${volume}-2`)).toEqual({ code: 0 });
+    // The volume is mounted, so only the creation fails.
+    expect((await start('/proc/web')).reason).toContain('mkdir');
   });
 
   test('that cannot be created fails with the reason', async () => {

@@ -1,7 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import { accessSync, constants, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import {
   type AgentContext,
   AgentError,
@@ -67,6 +77,8 @@ export const dataDirectory = defineAgent({
 
   async start(context) {
     const { directory, mode } = context.parameters;
+    const missing = await missingMount(context);
+    if (missing !== undefined) throw new AgentError(`${missing} is in /etc/fstab, but is not mounted`);
     try {
       mkdirSync(directory, { recursive: true, mode: Number.parseInt(mode, 8) });
       const before = readText(join(directory, CLAIM));
@@ -96,6 +108,32 @@ export const dataDirectory = defineAgent({
     rmSync(ownClaim(context), { force: true });
   },
 });
+
+/** Returns the mount point above the directory that /etc/fstab lists, if nothing is mounted there. */
+async function missingMount(context: Context): Promise<string | undefined> {
+  const mountPoints = async (...options: string[]): Promise<string[]> => {
+    const args = ['--json', '--list', '--output=TARGET', ...options];
+    const { code, stdout, stderr } = await context.run('findmnt', args);
+    // It exits with 1 if it has found nothing.
+    if (code !== 0 && code !== 1) throw new AgentError(`cannot list the mounts: ${stderr.trim()}`);
+    const { filesystems } = JSON.parse(stdout || '{"filesystems": []}') as {
+      filesystems: { target: string | null }[];
+    };
+    return filesystems.flatMap(({ target }) => (target?.startsWith('/') ? resolve(target) : []));
+  };
+  // The mount points themselves are not resolved, because an unrelated one may hang.
+  const paths = [resolve(context.parameters.directory), physicalPath(context.parameters.directory)];
+  const above = (await mountPoints('--fstab')).filter((each) =>
+    paths.some((path) => `${path}/`.startsWith(`${each}/`)),
+  );
+  for (const each of above) if ((await mountPoints('--mountpoint', each)).length === 0) return each;
+  return undefined;
+}
+
+/** Resolves the symbolic links in the part of a path that exists. */
+function physicalPath(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(physicalPath(dirname(path)), basename(path));
+}
 
 /** Identifies the resource and its node by a string that is the same in all operations of one daemon. */
 function holder(context: Context): string {
