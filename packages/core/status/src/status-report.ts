@@ -195,6 +195,7 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
   );
   const tracked = leadership ? trackedCheckWarnings(context, leadership.reports) : [];
   const untracked = trackedCheckLosses(context, tracked, { nodes: base.nodes, resources: shown });
+  const { members, replaced } = context.replica.state;
   const report: StatusReport = {
     ...base,
     ageMs: leadership ? 0 : null,
@@ -203,7 +204,10 @@ function fullReport(context: StatusView, leadership: LeaderView | undefined): St
     fencing: {
       ...base.fencing,
       pending: leadership?.fencing.pendingReports() ?? [],
-      history: leadership?.fencing.history ?? tieFencings(context),
+      // The fencing of a former host says nothing about the one that has its name now.
+      history: (leadership?.fencing.history ?? tieFencings(context)).filter(
+        ({ target, atMs }) => !(members.has(target) && replaced.isFormerHost(target, atMs)),
+      ),
       ...(unreached.length === 0 ? {} : { unreached }),
     },
     failures,

@@ -285,7 +285,10 @@ function untestedFencingWarnings(context: StatusView): StatusWarning[] {
   // While a node is away, the others run its resources, and a test would cost them.
   if (isShortOfNode(state) || !voters.every(({ name }) => isVotePresent(context, name))) return [];
   // Two voters cannot continue without fencing, not even after the loss of a node that runs nothing.
-  const untimed = voters.filter(({ name }) => state.confirmations.get(name)?.tookMs === undefined);
+  const untimed = voters.filter(({ name }) => {
+    const last = state.confirmations.get(name);
+    return last?.tookMs === undefined || state.replaced.isFormerHost(name, last.atMs);
+  });
   return untimed.map(({ name }) =>
     statusWarning(
       'FENCING_UNTESTED',

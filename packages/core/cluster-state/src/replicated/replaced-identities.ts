@@ -18,6 +18,11 @@ const MAX_IDENTITIES = 64;
 export class ReplacedIdentities {
   list: readonly ReplacedIdentity[] = [];
 
+  /** Returns whether the host that had a name at that time has since been removed or replaced. */
+  isFormerHost(name: string, atMs: number): boolean {
+    return this.list.some((each) => each.name === name && each.atMs >= atMs);
+  }
+
   add(replaced: ReplacedIdentity): void {
     this.list = [...this.list.filter(({ peerId }) => peerId !== replaced.peerId), replaced].slice(
       -MAX_IDENTITIES,
