@@ -48,16 +48,15 @@ export * from './crm-syntax/statement.ts';
 export { type AdvisedAction, adviseOperations } from './edit/advise-operations.ts';
 export { addWeakBond, shareTemplate } from './edit/assist-commands.ts';
 export { configurationOf } from './edit/build-configuration.ts';
+export { loadUpdate, preserveRuntimeRecords } from './edit/bulk-edits.ts';
 export { setClusterMaintenance } from './edit/cluster-maintenance.ts';
 export { commitEdit, containsChange, type EditTarget } from './edit/commit-edit.ts';
-
 export { ConfigurationDraft } from './edit/configuration-draft.ts';
 export { resourcesOf } from './edit/constraint-resources.ts';
 export { findInBlocks, findPair, type PairIds, setInBlocks } from './edit/edit-attributes.ts';
 export { modifyGroup } from './edit/modify-group.ts';
 export { noSuchObject } from './edit/no-such-object.ts';
 export { hasFullHostNames, withNodeNames } from './edit/node-names.ts';
-export { preserveRuntimeRecords } from './edit/preserve-runtime-records.ts';
 export type { ResourceSection } from './edit/resource-blocks.ts';
 export * from './edit/resource-commands.ts';
 export { selectObjects } from './edit/select-objects.ts';

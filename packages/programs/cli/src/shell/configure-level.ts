@@ -10,6 +10,7 @@ import { expandAbbreviation, replacementOf } from '@holdfast/crmsh-pcs';
 import {
   addWeakBond,
   ConfigurationDraft,
+  loadUpdate,
   modifyGroup,
   preserveRuntimeRecords,
   printConfiguration,
@@ -353,7 +354,7 @@ export class ConfigureLevel {
     if (file === undefined || !['update', 'replace', 'push'].includes(method ?? ''))
       throw new HoldfastError('USAGE', { problem: 'usage: load [xml] update|replace|push FILE' });
     const statements = this.#parse(await this.#host.read(file), file);
-    if (method === 'update') preserveRuntimeRecords(draft, () => draft.update(statements));
+    if (method === 'update') preserveRuntimeRecords(draft, () => loadUpdate(draft, statements));
     else {
       const isPush = method === 'push';
       if (statements.length === 0 && file !== '/dev/null')

@@ -211,3 +211,11 @@ test('loading a unit that is enabled warns', async () => {
   const { err } = await run(ConfigureLoad, write('a.crm', 'primitive web systemd:nginx'));
   expect(err).toMatch(/warning: the unit nginx is enabled on n2, .*systemctl disable nginx/);
 });
+
+test.each(['standby', 'maintenance'])('an update ends the %s of a node only if it says so', async (name) => {
+  configure(`node n1 attributes ${name}=on rack=1`);
+  await run(ConfigureLoad, write('1.crm', 'node n1 attributes rack=2'));
+  expect(shown()).toMatch(new RegExp(`rack=2.*${name}=on`));
+  await run(ConfigureLoad, write('2.crm', `node n1 attributes ${name}=off`));
+  expect(shown()).toContain(`${name}=off`);
+});

@@ -73,6 +73,24 @@ export function withProtectionOf(present: Configuration, wanted: Configuration):
   return { ...wanted, options: withPairsOf(present.options, wanted.options, isProtection) };
 }
 
+/** Keeps the standby and the maintenance of each node unless `wanted` states a value, so that no omission ends them. */
+export function withNodeSwitchesOf(present: Configuration, wanted: Configuration): Configuration {
+  const known = new Map(present.nodes.map(({ name, attributes }) => [name, attributes]));
+  const nodes = wanted.nodes.map((node) => {
+    const stated = pairsOf(node.attributes).map(({ name }) => name);
+    const isKept = (pair: NameValue): boolean =>
+      pair.name === MAINTENANCE_UNTIL
+        ? !stated.includes('maintenance')
+        : isNodeSwitch(pair) && isTrue(pair.value ?? '');
+    return { ...node, attributes: withPairsOf(known.get(node.name) ?? [], node.attributes, isKept) };
+  });
+  return { ...wanted, nodes };
+}
+
+function isNodeSwitch({ name = '' }: NameValue): boolean {
+  return NODE_SWITCHES.includes(name);
+}
+
 /** Describes each stop, `unmanage` and maintenance of a remaining resource that `wanted` ends. */
 export function liftedSwitches(present: Configuration, wanted: Configuration): string[] {
   const remaining = resourcesById(wanted);
@@ -123,11 +141,10 @@ function nodesWithState(
   const mentioned = declared.map((node) => {
     const known = present.find(({ name }) => name === node.name);
     if (!known) return node;
-    const isSwitch = ({ name = '' }: NameValue): boolean => NODE_SWITCHES.includes(name);
     const attributes = withPairsOf(
       known.attributes,
       withoutReleases(known.attributes, node.attributes, NODE_SWITCHES),
-      isSwitch,
+      isNodeSwitch,
     );
     return { ...node, id: node.id === node.name ? known.id : node.id, attributes };
   });

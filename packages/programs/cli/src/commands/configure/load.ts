@@ -8,6 +8,7 @@ import {
 } from '@holdfast/admin';
 import {
   type ConfigurationDraft,
+  loadUpdate,
   preserveRuntimeRecords,
   readStatements,
   statementId,
@@ -76,7 +77,7 @@ export class ConfigureLoad extends RestoringCommand {
         if (flags.exact) draft.keepExact();
         const ids = idsOf(draft, flags['keep-nodes']);
         if (isReplace) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
-        else draft.update(statements);
+        else loadUpdate(draft, statements);
       });
       if (!present || !isSecret) return;
       const { configuration, kept } = withSecretsOf(present, draft.configuration(), isSecret);

@@ -1,4 +1,5 @@
 import { diffConfigurations, keptRecordNotes, runtimeRecords, withRecordsOf } from '@holdfast/model';
+import { withNodeSwitchesOf } from '../apply/operational-state.ts';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 
 /**
@@ -16,4 +17,16 @@ export function preserveRuntimeRecords(draft: ConfigurationDraft, edit: () => vo
   for (const [name, value] of runtimeRecords(wanted))
     if (kept.get(name) !== value) draft.note(`${name} is a runtime record and is not loaded`);
   for (const note of keptRecordNotes(wanted, merged)) draft.note(note);
+}
+
+/** Adds and replaces the objects of a file. A node stays in standby or maintenance unless its statement ends that. */
+export function loadUpdate(
+  draft: ConfigurationDraft,
+  statements: Parameters<ConfigurationDraft['update']>[0],
+): void {
+  const present = draft.configuration();
+  draft.update(statements);
+  const wanted = draft.configuration();
+  const merged = withNodeSwitchesOf(present, wanted);
+  if (diffConfigurations(wanted, merged).operations.length > 0) draft.resetTo(merged);
 }
