@@ -4,6 +4,7 @@ import type { HistoryEvent } from '@holdfast/client';
 import { printConfiguration, readConfiguration } from '@holdfast/formats';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { readTime } from '../../../../libraries/admin/src/history/read-time.ts';
+import { ConfigureApply } from '../../src/commands/configure/apply.ts';
 import { ConfigureDiff } from '../../src/commands/configure/diff.ts';
 import { Configure } from '../../src/commands/configure/index.ts';
 import { ConfigureLoad } from '../../src/commands/configure/load.ts';
@@ -153,6 +154,23 @@ test('loading a backup undoes no rotation unless that is asked for, but may brin
     await load(secret, flags);
     expect(printed()).toContain(secret);
   }
+});
+
+test('applying files undoes no rotation unless that is asked for, and a check reports the drift', async () => {
+  const apply = (secret: string, flags = '') => {
+    const file = join(dirname(server.socket), 'cluster.crm');
+    writeFileSync(file, `primitive db ocf:x:db params password=${secret}`);
+    return run(ConfigureApply, `${file} ${flags}`.trim());
+  };
+  await apply('tulip');
+  server.version = { base: server.state, changes: [] };
+  await apply('orchid');
+  expect(await apply('tulip')).toMatchObject({ code: 107 });
+  expect(printConfiguration(server.state.configuration)).toContain('orchid');
+  expect(await apply('tulip', '--check')).toMatchObject({ code: 2 });
+  process.exitCode = 0;
+  await apply('tulip', '--old-secrets');
+  expect(printConfiguration(server.state.configuration)).toContain('tulip');
 });
 
 test('a restore removes the first attribute of a node even if the history no longer lists the version', async () => {

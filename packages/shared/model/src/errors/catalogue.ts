@@ -35,7 +35,8 @@ export const CATALOGUE = {
   SECRET_REPLACED: {
     what: 'the file has a secret that has been replaced since: {names}',
     why: 'loading it would undo a rotation, so nothing was changed',
-    action: 'add --exact to keep the present secrets, or --old-secrets to load those of the file',
+    action:
+      'put the present secrets in the file, or add --old-secrets; "configure load --exact" keeps the present ones',
     exitCode: EXIT.unsafe,
   },
   SECRET_MASKED: {

@@ -1,8 +1,14 @@
-import { type CommitOptions, ConfigurationFiles, type EditResult } from '@holdfast/admin';
+import {
+  type CommitOptions,
+  ConfigurationFiles,
+  type EditResult,
+  refuseReplacedSecrets,
+} from '@holdfast/admin';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import type { TransitionPreview } from '@holdfast/what-if';
 import { Args, Flags } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
+import { OLD_SECRETS_FLAG } from '../../command/restoring-command.ts';
 
 /** The exit code of `--check` if the cluster differs from the files. */
 const DRIFT = 2;
@@ -24,6 +30,7 @@ export class ConfigureApply extends EditCommand {
         'Change nothing; exit with 0 if the cluster matches the files, 2 if not, and 1 on any error',
       default: false,
     }),
+    'old-secrets': OLD_SECRETS_FLAG,
   };
   static override args = {
     path: Args.string({
@@ -45,6 +52,8 @@ export class ConfigureApply extends EditCommand {
     // Set before anything is printed, because the process exits as soon as the reader of a pipe closes it.
     if (flags.check && difference.length > 0) process.exitCode = DRIFT;
     this.printLines(...difference, ...notes.map((note) => `note: ${note}`));
+    if (difference.length > 0 && !flags.check && !flags['old-secrets'] && !this.fileOf(flags))
+      await refuseReplacedSecrets(this.client(flags), base.configuration, wanted);
     const result = await this.change(
       { ...flags, 'dry-run': flags['dry-run'] || flags.check },
       (draft) => draft.resetTo(wanted),
