@@ -19,6 +19,14 @@ test('no file runs in both `npm test` and `test:system`', () => {
   expect(both.filter((file, at) => both.indexOf(file) !== at)).toEqual([]);
 });
 
+test('`npm test` runs no file that needs root to create hosts', () => {
+  const paths = filesIn('quick').filter((path) => path.startsWith('test/cluster/'));
+  const quick = sources.filter(({ path }) => paths.includes(path));
+  expect(quick.filter(({ text }) => text.includes('namespacesSkipReason')).map(({ path }) => path)).toEqual(
+    [],
+  );
+});
+
 test('a tier takes whole files, so a soak case needs a file of its own', () => {
   const tagged = sources.filter(
     ({ path, text }) => !/^test\/structure\/|vitest\.config/.test(path) && text.includes("'soak'"),
