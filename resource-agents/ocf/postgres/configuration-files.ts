@@ -8,8 +8,12 @@ import type { Context } from './parameters.ts';
 const MAX_INCLUDE_DEPTH = 10;
 
 export function hbaFile(context: Context): string {
+  return authenticationFile(context, 'hba');
+}
+
+export function authenticationFile(context: Context, kind: 'hba' | 'ident'): string {
   const main = mainFile(context);
-  return resolve(dirname(main), new Map(settingsIn(main)).get('hba_file') ?? 'pg_hba.conf');
+  return resolve(dirname(main), new Map(settingsIn(main)).get(`${kind}_file`) ?? `pg_${kind}.conf`);
 }
 
 export function mainFile(context: Context): string {

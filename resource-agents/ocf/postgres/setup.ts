@@ -18,7 +18,7 @@ import { postmasterPid } from '../../shared/processes/server-processes.ts';
 import { adminLogin } from './admin-login.ts';
 import { prepareRepository, surveyBackups } from './backups.ts';
 import { connectionTo, readClusterView } from './cluster-view.ts';
-import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
+import { authenticationFile, hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { readControl } from './data-files.ts';
 import { beginJob, cancelJob, readJob } from './job-steps.ts';
 import { presentLocalData } from './local-data.ts';
@@ -132,17 +132,12 @@ async function survey(context: Context, wantedPort: string): Promise<HostSurvey>
       `another server listens on port ${port}: ${isNew ? 'choose another with --port, or ' : ''}` +
         `give --directory if it is the one to adopt, because it is not that of ${directory}`,
     );
-  const lines = (unlessAbsent(() => readFileSync(hbaFile(context), 'utf8')) ?? '')
-    .replaceAll('\\\n', '')
-    .split('\n');
-  const rules = lines.map((line) =>
-    (line.match(/(?:"[^"]*"|[^\s"#])+|#.*/g) ?? []).filter((each) => each[0] !== '#').join(' '),
-  );
   const own = {
     settings: [...settings]
       .filter(([name]) => !isReservedSetting(name))
       .map(([name, value]) => [name, value.replace(/''|\\(['\\])/g, (_, escaped = "'") => escaped)] as const),
-    rules: rules.filter((each) => each !== ''),
+    rules: recordsIn(hbaFile(context)),
+    userMaps: recordsIn(authenticationFile(context, 'ident')),
   };
   return {
     directory,
@@ -154,6 +149,16 @@ async function survey(context: Context, wantedPort: string): Promise<HostSurvey>
     isRunning,
     ...(configurationFile(context) !== undefined && { own }),
   };
+}
+
+/** Returns the records of pg_hba.conf or pg_ident.conf, without comments and with single spaces. */
+function recordsIn(path: string): string[] {
+  const lines = (unlessAbsent(() => readFileSync(path, 'utf8')) ?? '').replaceAll('\\\n', '').split('\n');
+  return lines
+    .map((line) =>
+      (line.match(/(?:"[^"]*"|[^\s"#])+|#.*/g) ?? []).filter((each) => each[0] !== '#').join(' '),
+    )
+    .filter((each) => each !== '');
 }
 
 async function dataOf(context: Context): Promise<HostSurvey['data']> {

@@ -42,6 +42,8 @@ export interface HostSurvey {
   readonly own?: {
     readonly settings: readonly (readonly [name: string, value: string])[];
     readonly rules: readonly string[];
+    /** The records of pg_ident.conf. */
+    readonly userMaps?: readonly string[];
   };
 }
 

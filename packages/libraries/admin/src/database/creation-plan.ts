@@ -81,8 +81,19 @@ function hostProblem(
       ? `${place} holds data: ${adoption}, or choose another --directory`
       : undefined;
   if (node === source) return host.data === 'empty' ? `${place} holds no database to adopt` : undefined;
+  const map = missingUserMap(first.own, host.own);
+  if (map !== undefined)
+    return `the user map ${map} would fail after a failover to ${node}: copy pg_ident.conf from ${source}`;
   if (host.data !== 'database' || (host.system === first.system && host.isReplica)) return undefined;
   return `${place} holds data that is no replica of ${source}: leave that node out with --nodes`;
+}
+
+/** Returns a map that a rule of the adopted server names, and of which another node lacks a record. */
+function missingUserMap(source: HostSurvey['own'], other: HostSurvey['own']): string | undefined {
+  const firstWord = (text: string) => /^(?:"([^"]*)"|(\S*))/.exec(text)?.slice(1).join('');
+  const used = source?.rules.flatMap((rule) => rule.split(' map=').slice(1).map(firstWord)) ?? [];
+  const missing = source?.userMaps?.filter((each) => !other?.userMaps?.includes(each));
+  return missing?.map(firstWord).find((name) => used.includes(name));
 }
 
 function stepOn(

@@ -72,3 +72,13 @@ test('only an adoption shares the settings that differ, and all rules if one dif
   expect(plan([{ ...PRIMARY, ...source }, source], 'n1')).toMatchObject({ settings: '', rules: [] });
   expect(plan([source, other])).toMatchObject({ settings: '', rules: [] });
 });
+
+test('an adoption needs the user maps that its rules name on every node', () => {
+  const mapping = (...userMaps: string[]) => ({
+    own: { settings: [], rules: ['local all all peer map="staff"'], userMaps },
+  });
+  const adoption = (...userMaps: string[]) =>
+    plan([{ ...PRIMARY, ...mapping('staff ann app', 'unused bob app') }, mapping(...userMaps)], 'n1');
+  expect(adoption()).toMatch(/user map staff .* to n2: copy pg_ident.conf from n1/);
+  expect(adoption('staff ann app')).toMatchObject({ source: 'n1' });
+});
