@@ -36,7 +36,7 @@ class QueryError extends AgentError {
   readonly login: Login;
 
   constructor(result: CommandResult, login: Login) {
-    super(`query on the local server failed: ${errorText(result)}`);
+    super(`query on the local server failed: ${errorText(result) || 'it gave no answer'}`);
     this.result = result;
     this.login = login;
   }
