@@ -233,7 +233,7 @@ export class MessageRouter {
         this.#to.members.handleRoster(part);
         return;
       case 'fenced':
-        if (part.incarnation === this.#context.incarnation) this.#to.shutdown.fenced();
+        if (part.incarnation === this.#context.incarnation) this.#to.shutdown.toldOfFencing();
         return;
       case 'released':
         if (part.incarnation === this.#context.incarnation) this.#to.shutdown.released(part.unconfirmed);

@@ -41,8 +41,8 @@ export class Outbox {
   /** The `exit` output, which comes after all others, including the envelopes. */
   last: NodeOutput | undefined;
   /**
-   * Whether the node must take no part in the cluster, because it is excluded (rules 10 and 16) or its incarnation is
-   * not on disk (rule 3). It then only stops instances. Nothing leaves its host but the notice of an outdated store.
+   * Whether the node must take no part in the cluster, because it is excluded (rules 10 and 16) or fenced, or its
+   * incarnation is not on disk (rule 3). It then only stops instances, and sends only the notice of an outdated store.
    */
   isOffline = false;
 

@@ -76,7 +76,7 @@ export class ShutdownController {
       this.#raising = true;
       this.#raiseIncarnation(record.incarnation);
     } else if (record.incarnation === incarnation && record.status === 'fenced') {
-      this.fenced();
+      this.#reactToFencing();
     } else if (record.incarnation === incarnation && record.status === 'left') {
       this.released();
     }
@@ -110,8 +110,17 @@ export class ShutdownController {
     if (hasStopped && !this.#isAnnouncing()) this.exit(false, error.message);
   }
 
+  /**
+   * Acts on a peer's notice of this node's fencing. The node goes offline, because the messages that have queued up
+   * during a pause would take the CPU time that its stops need.
+   */
+  toldOfFencing(): void {
+    this.#context.outbox.isOffline = true;
+    this.#reactToFencing();
+  }
+
   /** Applies `fence-reaction`: `stop` stops the services and then the daemon, `panic` resets the host. */
-  fenced(): void {
+  #reactToFencing(): void {
     const { outbox, replica, lifecycle } = this.#context;
     if (lifecycle.state !== 'fenced' && lifecycle.send('fenced'))
       outbox.log('error', 'fenced-alive', 'this node was fenced but is still running', {});
@@ -130,7 +139,7 @@ export class ShutdownController {
       this.#leaveWithin(STOP_ALL_MS);
       this.#context.dirtyFlags.dirty = true;
     }
-    if (lifecycle.state === 'fenced') this.fenced();
+    if (lifecycle.state === 'fenced') this.#reactToFencing();
     if (this.#hasClusterStopped()) this.exit(true, 'the cluster has stopped');
     if (this.#hasStoppedAlone()) this.exit(true, 'the node has stopped its resources without a leader');
     if (!timers.hasPassed('shutdown', this.#deadlineMs)) return;

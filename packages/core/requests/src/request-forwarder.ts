@@ -51,7 +51,12 @@ export class RequestForwarder {
   }
 
   accept(requestId: number, request: ApiRequest): void {
-    const { outbox, nowMs, timing } = this.#context;
+    const { outbox, nowMs, timing, lifecycle } = this.#context;
+    // An agent that waited for a leader would delay the stops of a fenced node.
+    if (outbox.isOffline && lifecycle.state === 'fenced') {
+      outbox.emit({ kind: 'answer', requestId, response: refusal('NO_LEADER') });
+      return;
+    }
     if (this.#waiting.size + this.#reads.size >= MAX_REQUESTS) {
       const response = refusal('TOO_MANY_REQUESTS', { limit: MAX_REQUESTS });
       outbox.emit({ kind: 'answer', requestId, response });
