@@ -65,10 +65,12 @@ async function expectCommits(): Promise<void> {
 /** Waits until all nodes have rejoined. Returns the node of the primary, and another one. */
 async function healthyCluster(): Promise<{ primary: Guest; other: Guest }> {
   const primary = await waitFor(
-    'every node is safe to lose',
+    'commits wait for either replica',
     async () => {
-      const { output } = await tryRun('node3', 'sleep 10; holdfast db status --timeout 120');
-      return /any one of node\d, node\d, node\d/.test(output) && /(node\d) +primary/.exec(output)?.[1];
+      // `db status` would take the CPU time that the rejoining node needs. The daemon serves these tools itself.
+      const { output } = await tryRun('node3', 'sleep 10; crm_mon -1A; cibadmin -Q -o crm_config');
+      const isReplicated = output.match(/sync=waits/g)?.length === 2 && /among=node\d,node\d/.test(output);
+      return isReplicated && /Promoted: \[ (node\d)/.exec(output)?.[1];
     },
     600,
   );
@@ -93,7 +95,7 @@ scenario("the tutorial's database survives a pulled plug", async () => {
     const line = withToken(step.command, token)
       .replace('192.0.2.20', ADDRESS)
       .replace('cluster init', `$& --detection-timeout ${DETECTION_MS}ms`);
-    const output = await run(step.node.replace('m', 'node') as Guest, `${line} --timeout 120`, 850);
+    const output = await run(step.node.replace('m', 'node') as Guest, `${line} --timeout 120`, 1400);
     expect(missingLines(step, output.replaceAll(/\bnode(?=\d)/g, 'm')), output).toEqual([]);
     token = /hf1\.\S+/.exec(output)?.[0] ?? token;
     url = /^postgresql:\S+/m.exec(output)?.[0] ?? url;

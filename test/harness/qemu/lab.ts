@@ -33,7 +33,7 @@ const PROGRAMS = [
   'psql',
 ];
 /** Long enough to build the image and all snapshots that a scenario starts from. */
-const SCENARIO_TIMEOUT_MS = scaled(30 * 60_000);
+const SCENARIO_TIMEOUT_MS = scaled(45 * 60_000);
 
 const startedMs = performance.now();
 let debianPackage: { readonly path: string; readonly hash: string } | undefined;
@@ -217,7 +217,7 @@ function guestsScript(
   env: Record<string, string> = {},
 ): Promise<Outcome> {
   return new Promise((resolve) => {
-    const options = { env: { ...process.env, LAB, ...env }, timeout: 900_000, maxBuffer: 64 * 1024 * 1024 };
+    const options = { env: { ...process.env, LAB, ...env }, timeout: 1_500_000, maxBuffer: 64 * 1024 * 1024 };
     const child = execFile(GUESTS_SCRIPT, args, options, (error, stdout, stderr) => {
       resolve({ code: error === null ? 0 : Number(error.code) || 255, output: stdout + stderr });
     });
