@@ -16,7 +16,7 @@ import { pause, until } from '../../harness/timing.ts';
 const reason = namespacesSkipReason();
 if (reason) console.warn(`a resumed guest: skipped, ${reason}`);
 
-/** So long that a guest which waited for the end of its lease, or for a timeout of a connection, would fail the test. */
+/** So long that a guest would fail the test if it waited for the end of its lease or of a connection. */
 const DETECTION_MS = 10_000;
 
 /** Hosts that can be paused as by a hypervisor, which stops their clocks and their watchdogs too. */

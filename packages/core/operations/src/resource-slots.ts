@@ -138,6 +138,12 @@ export class ResourceSlots {
     return this.#slots.get(resource)?.idle === false;
   }
 
+  /** Returns true if an operation other than a recurring one is running or queued. */
+  hasOneTimeJob(resource: string): boolean {
+    const slot = this.#slots.get(resource);
+    return [slot?.running?.job, ...(slot?.queue ?? [])].some((job) => job?.intervalMs === 0);
+  }
+
   /** Clears the matching failures and fail counts, or all of them if called without arguments. */
   cleanup(resource?: string, operation?: string, intervalMs?: number): void {
     const { attributes, changes } = this.#parts;

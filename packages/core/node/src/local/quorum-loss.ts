@@ -110,7 +110,8 @@ export class QuorumLoss {
       )
       .filter((id) => autonomy.mayStop(id) || (!sparesUnmanaged && slots.known(id) !== undefined));
     this.#operations.cancelBeforeStops(active);
-    if (active.some((id) => slots.isBusy(id))) return;
+    // Monitors keep starting, so a moment without any may never come. A stop queues behind its own.
+    if (active.some((id) => slots.hasOneTimeJob(id))) return;
     for (const id of active) {
       const operation = this.#nextStep(id, policy);
       if (!operation) continue;
