@@ -16,7 +16,7 @@ import { pause, until } from '../../harness/timing.ts';
 const reason = namespacesSkipReason();
 if (reason) console.warn(`a resumed guest: skipped, ${reason}`);
 
-/** So long that a guest would fail the test if it waited for the end of its lease or of a connection. */
+/** A guest that waited for its lease to expire, or for a connection to time out, would fail the test. */
 const DETECTION_MS = 10_000;
 
 /** Hosts that can be paused as by a hypervisor, which stops their clocks and their watchdogs too. */
