@@ -134,10 +134,6 @@ export class ResourceSlots {
     return role !== 'stopped' && (role !== 'unpromoted' || slot?.hasFailedMonitor === true);
   }
 
-  isBusy(resource: string): boolean {
-    return this.#slots.get(resource)?.idle === false;
-  }
-
   /** Returns true if an operation other than a recurring one is running or queued. */
   hasOneTimeJob(resource: string): boolean {
     const slot = this.#slots.get(resource);

@@ -55,7 +55,7 @@ export class ExpiryEnforcer {
     if (this.#actAtMs === NEVER || (isStopping && this.#tried.size === 0))
       this.#actAtMs = nowMs + LEADER_GRACE_MS;
     const next = overdue.find(({ instance }) => !this.#tried.has(`stop ${instance}`));
-    if (!next || isStopping || nowMs < this.#actAtMs || slots.isBusy(next.instance)) return;
+    if (!next || isStopping || nowMs < this.#actAtMs || slots.hasOneTimeJob(next.instance)) return;
     const { instance: resource, id: ticket, promotedOnly } = next;
     const operation = promotedOnly && !this.#tried.has(`demote ${resource}`) ? 'demote' : 'stop';
     this.#tried.add(`${operation} ${resource}`);

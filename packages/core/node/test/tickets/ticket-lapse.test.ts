@@ -215,3 +215,16 @@ test.each([
     expect(world.where('db')).toEqual(nodes);
   },
 );
+
+test('after its ticket has expired, a service does not wait for its own hanging monitor', () => {
+  const world = new CrmCluster(`${service('db', 'op monitor interval=1s timeout=5min')}
+${service('app', 'op stop timeout=5min')}\nlocation db-home db 100: n3\nlocation app-home app 100: n1
+order after Mandatory: db app\nrsc_ticket needs main: db loss-policy=stop`);
+  change(world, { granted: 'true', expires: inSeconds(world, 10) });
+  world.run(2000);
+  expect(world.where('db')).toEqual(['n3']);
+  // The leader's own stop of db waits for that of app.
+  world.slow.set('n1 stop app', 200_000).set('n3 monitor db', 200_000);
+  world.run(17_000);
+  expect(world.where('db')).toEqual([]);
+});
