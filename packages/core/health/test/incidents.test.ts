@@ -200,3 +200,25 @@ test('a step of the recovery does not become the cause of an incident', () => {
     { cause: 'bad (start failed on n1)' },
   ]);
 });
+
+describe('a resource that is down before the incident of another opens', () => {
+  const waiting = resource('app', { ...STOPPED, reason: 'waits for web', reasonParts: { waiting: true } });
+  const barred = resource('app', { ...STOPPED, reason: 'must run with web' });
+  const web = { resources: [resource('web', STOPPED)], failures: [FAILURE] };
+  /** A restart stops `app` long before `web`, whose start then fails on one node after another. */
+  const restarting = () =>
+    new Leader()
+      .show({ resources: [resource('web'), waiting] }, 25)
+      .show({ ...web, resources: [...web.resources, waiting] }, 15);
+
+  test('joins it when it turns out that it cannot start either', () => {
+    const leader = restarting().show({ ...web, resources: [...web.resources, barred] }, 15);
+    expect(leader.open).toMatchObject([{ resources: ['web', 'app'] }]);
+  });
+
+  test('has its own incident if it fails itself', () => {
+    const failures = [FAILURE, { ...FAILURE, resource: 'app' }];
+    const leader = restarting().show({ resources: [...web.resources, barred], failures }, 15);
+    expect(leader.open).toMatchObject([{ resources: ['web'] }, { resources: ['app'] }]);
+  });
+});

@@ -25,6 +25,8 @@ export interface Condition {
   readonly family?: string | undefined;
   /** Set if the resource waits for an action on another one. It then shares the newest incident with its code. */
   readonly isWaiting?: boolean;
+  /** Set if the resource is down without a failure of its own. It then shares an incident that began after it. */
+  readonly isBystander?: boolean;
   /** Set if the status does not show whether the condition holds. It then stays as it was. */
   readonly isUnknown?: boolean;
 }

@@ -68,8 +68,9 @@ export function conditionsOf(status: StatusReport, context: ConditionContext): C
       const wait = blockedIds.has(id)
         ? 'never'
         : outageWait(each, own, { isFailing: failing.has(id), isDraining }, context);
+      const outage = wait && outageCondition(each, own[0] ?? problemsOf(id)[0], wait, context);
       return [
-        ...(wait === undefined ? [] : [outageCondition(each, own[0] ?? problemsOf(id)[0], wait, context)]),
+        ...(outage ? [{ ...outage, isBystander: wait !== 'none' && !failing.has(id) }] : []),
         ...degradedConditions(each, failed.has(id) || each.report.overlapping ? own[0] : undefined, context),
       ].map((condition) => ({ ...condition, isUnknown: each.service === 'unknown' && !isFencingDue }));
     });

@@ -167,10 +167,16 @@ export class IncidentDetector {
       ),
     );
     const overflow = open.length >= MAX_OPEN_PER_CODE ? open.at(-1) : undefined;
-    const groups = Map.groupBy(held, ({ condition: { family, key, isWaiting } }) =>
-      [family === undefined ? undefined : byFamily.get(family), isWaiting ? open.at(-1) : overflow].find(
-        (entry) => entry !== undefined && !entry.released.includes(key),
-      ),
+    // A restart stops the dependents first, so their outage is older than that of the resource which then fails.
+    const newestMs = open
+      .slice(-1)
+      .flatMap(activeKeys)
+      .reduce((latest, key) => Math.max(latest, this.#held.get(key)?.since.nowMs ?? latest), -Infinity);
+    const groups = Map.groupBy(held, ({ condition: { family, key, isWaiting, isBystander }, since }) =>
+      [
+        family === undefined ? undefined : byFamily.get(family),
+        isWaiting || (isBystander && since.nowMs <= newestMs) ? open.at(-1) : overflow,
+      ].find((entry) => entry !== undefined && !entry.released.includes(key)),
     );
     return [...groups].map(([entry, group]) => {
       const conditions = group.map(({ condition }) => condition);
