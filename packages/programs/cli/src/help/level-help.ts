@@ -54,7 +54,7 @@ export const LEVEL_HELP: Readonly<Record<string, LevelHelp>> = {
       },
       load: {
         summary: 'Add the objects of a file, or replace all objects.',
-        syntax: 'load update|replace FILE',
+        syntax: 'load update|replace FILE [--old-secrets]',
         example: 'load update web.crm',
       },
       save: {

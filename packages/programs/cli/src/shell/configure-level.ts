@@ -349,7 +349,8 @@ export class ConfigureLevel {
   }
 
   async #loaded(draft: ConfigurationDraft, words: readonly string[]): Promise<ConfigurationDraft> {
-    const given = words.filter((each) => each !== 'xml');
+    const before = draft.configuration();
+    const given = words.filter((each) => each !== 'xml' && each !== '--old-secrets');
     const [method, file] = given.length === 1 ? ['update', given[0]] : given;
     if (file === undefined || !['update', 'replace', 'push'].includes(method ?? ''))
       throw new HoldfastError('USAGE', { problem: 'usage: load [xml] update|replace|push FILE' });
@@ -366,6 +367,8 @@ export class ConfigureLevel {
         draft.replaceSelection(replaced.map(nameOf), statements, { keepsOptions: isPush }),
       );
     }
+    if (!words.includes('--old-secrets'))
+      await this.#host.refuseReplacedSecrets(before, draft.configuration());
     return draft;
   }
 

@@ -9,6 +9,7 @@ import {
   fetchConfiguration,
   type ProposedChange,
   readInput,
+  refuseReplacedSecrets,
   restrictStandardOutput,
   secretParameters,
   writePrivateFile,
@@ -77,6 +78,10 @@ export async function openSession(
       return configuration;
     },
     secrets: (...configurations) => secretParameters(client, ...configurations),
+    refuseReplacedSecrets: async (before, after) => {
+      // A file has no history.
+      if (!isFile && file === undefined) await refuseReplacedSecrets(client, before, after);
+    },
     fetch: () => fetchConfiguration(client),
     fetchForDisplay: async () => {
       const reader = new DisplayReader(client, {

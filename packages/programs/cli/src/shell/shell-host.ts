@@ -16,6 +16,8 @@ export interface ShellHost {
   shown(configuration: Configuration): Promise<Configuration>;
   /** Returns a test for the names of the secret parameters in these configurations. */
   secrets(...configurations: readonly Configuration[]): Promise<SecretTest>;
+  /** Refuses a change that would undo the rotation of a secret. @throws HoldfastError SECRET_REPLACED */
+  refuseReplacedSecrets(before: Configuration, after: Configuration): Promise<void>;
   fetch(): Promise<RevisionedConfiguration>;
   /** Like `fetch`, but without a leader it warns and returns the node's own copy, on which no change may be based. */
   fetchForDisplay(): Promise<{ readonly base: RevisionedConfiguration; readonly isStale: boolean }>;

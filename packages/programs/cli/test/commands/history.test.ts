@@ -11,6 +11,7 @@ import { ConfigureLoad } from '../../src/commands/configure/load.ts';
 import { ConfigureRestore } from '../../src/commands/configure/restore.ts';
 import { History } from '../../src/commands/history/index.ts';
 import { HistoryShow } from '../../src/commands/history/show.ts';
+import { Shell } from '../../src/commands/shell.ts';
 import { FakeControlServer } from '../fake-control-server.ts';
 import { type Outcome, type Runnable, runAt } from '../run-command.ts';
 
@@ -154,6 +155,21 @@ test('loading a backup undoes no rotation unless that is asked for, but may brin
     await load(secret, flags);
     expect(printed()).toContain(secret);
   }
+});
+
+test('a load in the shell undoes no rotation unless that is asked for', async () => {
+  const load = (secret: string, flags = '') => {
+    const file = join(dirname(server.socket), 'backup.crm');
+    writeFileSync(file, `primitive db ocf:x:db params password=${secret}`);
+    return runAt(server.socket, Shell, ['configure', `load update ${file} ${flags}`, 'commit']);
+  };
+  await load('tulip');
+  server.version = { base: server.state, changes: [] };
+  await load('orchid');
+  expect(await load('tulip')).toMatchObject({ code: 107 });
+  expect(printConfiguration(server.state.configuration)).toContain('orchid');
+  await load('tulip', '--old-secrets');
+  expect(printConfiguration(server.state.configuration)).toContain('tulip');
 });
 
 test('applying files undoes no rotation unless that is asked for, and a check reports the drift', async () => {

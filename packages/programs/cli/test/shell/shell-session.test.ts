@@ -33,6 +33,7 @@ beforeEach(() => {
     use: (shadow) => void commands.push(`use ${shadow ?? 'live'}`),
     shown: async (configuration) => configuration,
     secrets: async () => (name) => name === 'password',
+    refuseReplacedSecrets: async () => {},
     fetch: async () => state,
     fetchForDisplay: async () => ({ base: state, isStale: false }),
     nodes: async () => [],
