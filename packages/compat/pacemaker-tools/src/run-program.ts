@@ -7,6 +7,7 @@ import { RULES as CIBADMIN_OPTIONS, cibadmin } from './cib/cibadmin.ts';
 import { crmDiff, RULES as DIFF_OPTIONS } from './cib/crm-diff.ts';
 import { crmShadow, RULES as SHADOW_OPTIONS } from './cib/crm-shadow.ts';
 import { crmVerify, RULES as VERIFY_OPTIONS } from './cib/crm-verify.ts';
+import { smallSection } from './cib/small-section.ts';
 import type { Cluster } from './cluster.ts';
 import {
   type CommandCall,
@@ -174,8 +175,13 @@ export async function runProgram(call: CommandCall, cluster: Cluster | undefined
   if (call.args.some((arg) => arg === '-$' || arg === '--version')) return succeed(VERSION);
   const { answeredBy, given } = routeOf(call);
   // Only the caller's own process may write an output file, so that the caller's permissions apply.
-  const needsCaller =
-    answeredBy === 'cli' || takeOutputFile(call).file !== '-' || delaysHeartbeats(call, given, cluster);
+  const isForCaller = answeredBy === 'cli' || takeOutputFile(call).file !== '-';
+  const isTooLarge = delaysHeartbeats(call, given, cluster);
+  if (cluster && isTooLarge && !isForCaller && !call.readInput) {
+    const section = await smallSection(call, given, cluster);
+    if (section !== undefined) return { ...succeed(section), isPrivate: true };
+  }
+  const needsCaller = isForCaller || isTooLarge;
   if (typeof answeredBy === 'object' || (needsCaller && !call.readInput))
     return { ...succeed(''), apart: true };
   const result = await runWithOutputOptions(call, (plain) => dispatch(plain, cluster));

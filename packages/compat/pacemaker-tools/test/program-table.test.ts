@@ -47,7 +47,10 @@ test('the daemon hands a call to the CLI if it has another time zone or names an
 });
 
 /** Returns a cluster of stopped resources that counts how often its status is read. */
-function clusterOf(count: number): Cluster & { readonly reads: { count: number } } {
+function clusterOf(
+  count: number,
+  leader: string | null = null,
+): Cluster & { readonly reads: { count: number } } {
   const text = Array.from(
     { length: count },
     (_, at) => `primitive r${at} ocf:test:Dummy op monitor interval=1h`,
@@ -55,8 +58,12 @@ function clusterOf(count: number): Cluster & { readonly reads: { count: number }
   const change = diffConfigurations(EMPTY_CONFIGURATION, readConfiguration(text.join('\n')));
   const state = applyChange(EMPTY_REVISIONED_CONFIGURATION, change);
   const reads = { count: 0 };
-  const status = async () => ({ resources: [], reads: reads.count++ });
-  return { self: 'n1', nodes: () => [], configuration: () => state, status, reads } as never;
+  const nodes = [
+    { name: 'n1', witness: false },
+    { name: 'w', witness: true },
+  ];
+  const status = async () => ({ resources: [], leader, nodes, reads: reads.count++ });
+  return { self: 'n1', nodes: () => nodes, configuration: () => state, status, reads } as never;
 }
 
 test.each(['cibadmin -Q -o nodes', 'crm_verify -L', 'crm_resource --query-xml -r r1'])(
@@ -66,6 +73,14 @@ test.each(['cibadmin -Q -o nodes', 'crm_verify -L', 'crm_resource --query-xml -r
     expect((await runProgram(callOf(line), clusterOf(20))).apart).toBeUndefined();
   },
 );
+
+test('with a leader, the daemon itself answers for a section that does not grow with the resources', async () => {
+  const cluster = clusterOf(2000, 'n1');
+  const { stdout } = await runProgram(callOf('cibadmin -Q -o nodes'), cluster);
+  expect(stdout).toMatch(/^<nodes>\s*<node id="\d+" uname="n1"\/>\s*<\/nodes>\n$/);
+  for (const line of ['cibadmin -Q -o resources', 'cibadmin -Q -o nodes -l', 'cibadmin -R -o nodes'])
+    expect((await runProgram(callOf(line), cluster)).apart).toBe(true);
+});
 
 test('crm_resource --why reads the status once for all resources', async () => {
   const cluster = clusterOf(300);
