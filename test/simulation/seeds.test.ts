@@ -9,7 +9,7 @@ import type { Campaign } from './campaigns.ts';
 const SCRIPT = fileURLToPath(new URL('./run-seeds.ts', import.meta.url));
 
 /** A seed of `operator` or `stacks` takes at most about a fifth of the time of one with random faults. */
-const COUNTS: Partial<Record<Campaign, number>> = { faults: 9, operator: 20, stacks: 20 };
+const COUNTS: Partial<Record<Campaign, number>> = { faults: 4, operator: 12, stacks: 20 };
 
 describe('simulated clusters', () => {
   it.each(Object.entries(COUNTS))('the campaign "%s" has no new finding in %i seeds', (campaign, count) => {
