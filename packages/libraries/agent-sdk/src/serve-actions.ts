@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { listPids, readProcessStat } from '@holdfast/linux';
@@ -22,6 +23,9 @@ const CLOSING_TURNS = 3;
 /** No host uses all its pids within this time. */
 const PID_CYCLE_MS = 1000;
 
+/** Ends the code that has called `process.exit`, in place of the process. */
+class ForeignExit extends Error {}
+
 /** Runs the actions that the daemon sends, until it closes the channel. */
 export function serveActions<P extends Parameters>(agent: Agent<P>): Promise<never> {
   const base = { ...process.env };
@@ -33,12 +37,20 @@ export function serveActions<P extends Parameters>(agent: Agent<P>): Promise<nev
   // The next daemon tells an unfinished action from a service by its process, so that process must outlive the channel.
   const exitIfDone = () => active.size === 0 && !process.connected && process.exit(0);
   process.on('disconnect', exitIfDone);
+  const exit = process.exit.bind(process);
+  // The exit code would be the result of the present action, so that a stop which has not ended could count as done.
+  process.exit = (code) => {
+    const request = origin.getStore();
+    if (active.size === 0 || (request !== undefined && active.has(request))) return exit(code);
+    throw new ForeignExit();
+  };
+  syncBuiltinESMExports();
   process.on('uncaughtException', (error) => {
     const request = origin.getStore();
     // An ordinary process would have exited before this, so it must fail no action of another resource.
-    if (request !== undefined && !active.has(request)) return;
+    if (error instanceof ForeignExit || (request !== undefined && !active.has(request))) return;
     writeAll(2, `${inspect(error)}\n`);
-    process.exit(EXIT_CODE.generic);
+    exit(EXIT_CODE.generic);
   });
   process.on('message', async (request: ResidentRequest) => {
     active.add(request);

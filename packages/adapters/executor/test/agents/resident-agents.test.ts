@@ -26,6 +26,7 @@ const SDK = new URL('../../../../libraries/agent-sdk/src/index.ts', import.meta.
 const PROGRAM = `
 import { execFileSync, spawn } from 'node:child_process';
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
+import { exit } from 'node:process';
 import { AgentError, defineAgent, runAgent } from '${SDK}';
 const seen = new WeakSet();
 const FIRST_ENVIRONMENT = { ...process.env };
@@ -51,6 +52,9 @@ async function act(context) {
   if (does === 'run') context.log('info', await context.runChecked('echo', ['said']));
   if (does === 'throw-later') AbortSignal.timeout(50).addEventListener('abort', () => { throw new Error('late'); });
   if (does === 'reject-later') setTimeout(() => Promise.reject(new Error('late')), 50).unref();
+  if (does === 'exit-later') setTimeout(() => exit(0), 150).unref();
+  if (does === 'finish') await new Promise((resolve) => setTimeout(resolve, 400)), context.log('info', 'finished');
+  if (does === 'exit') exit(5);
   if (does === 'throw') await new Promise(() => setTimeout(() => { throw new Error('its own'); }, 10));
   if (does === 'wander') process.chdir('/tmp'), process.umask(0o77);
   if (does === 'place') context.log('info', process.cwd() + ' ' + process.umask());
@@ -229,6 +233,15 @@ describe('the resident process of an agent', () => {
       expect(await run('stop', 'b', { does: 'throw' })).toMatchObject(crash);
     },
   );
+
+  test('takes no late exit of an action for the result of another', async () => {
+    expect(await run('monitor', 'a', { does: 'exit-later' })).toMatchObject({ rcCode: 0 });
+    expect(await run('stop', 'b', { does: 'finish' })).toMatchObject({
+      rcCode: 0,
+      errorOutput: 'info: finished',
+    });
+    expect(await run('stop', 'b', { does: 'exit' })).toMatchObject({ rcCode: 5 });
+  });
 
   test('begins each action with the same directory and umask', async () => {
     const before = await run('monitor', 'a', { does: 'place' });
