@@ -185,7 +185,7 @@ export class ConfigureLevel {
         if (this.#draft === draft) return;
         break;
       case 'load':
-        this.#draft = await this.#loaded(draft.copy(), words);
+        this.#draft = await this.#loaded(base.configuration, draft.copy(), words);
         for (const each of endedMaintenance(draft.configuration(), this.#draft.configuration()))
           this.#host.warn?.(`warning: ${each}`);
         break;
@@ -348,8 +348,11 @@ export class ConfigureLevel {
     else this.#host.write(file, text);
   }
 
-  async #loaded(draft: ConfigurationDraft, words: readonly string[]): Promise<ConfigurationDraft> {
-    const before = draft.configuration();
+  async #loaded(
+    before: Configuration,
+    draft: ConfigurationDraft,
+    words: readonly string[],
+  ): Promise<ConfigurationDraft> {
     const given = words.filter((each) => each !== 'xml' && each !== '--old-secrets');
     const [method, file] = given.length === 1 ? ['update', given[0]] : given;
     if (file === undefined || !['update', 'replace', 'push'].includes(method ?? ''))

@@ -158,15 +158,16 @@ test('loading a backup undoes no rotation unless that is asked for, but may brin
 });
 
 test('a load in the shell undoes no rotation unless that is asked for', async () => {
-  const load = (secret: string, flags = '') => {
+  const load = (secret: string, flags = '', ...first: string[]) => {
     const file = join(dirname(server.socket), 'backup.crm');
     writeFileSync(file, `primitive db ocf:x:db params password=${secret}`);
-    return runAt(server.socket, Shell, ['configure', `load update ${file} ${flags}`, 'commit']);
+    return runAt(server.socket, Shell, ['configure', ...first, `load update ${file} ${flags}`, 'commit']);
   };
   await load('tulip');
   server.version = { base: server.state, changes: [] };
   await load('orchid');
   expect(await load('tulip')).toMatchObject({ code: 107 });
+  expect(await load('tulip', '', 'delete db')).toMatchObject({ code: 107 });
   expect(printConfiguration(server.state.configuration)).toContain('orchid');
   await load('tulip', '--old-secrets');
   expect(printConfiguration(server.state.configuration)).toContain('tulip');
