@@ -47,10 +47,7 @@ test('the daemon hands a call to the CLI if it has another time zone or names an
 });
 
 /** Returns a cluster of stopped resources that counts how often its status is read. */
-function clusterOf(
-  count: number,
-  leader: string | null = null,
-): Cluster & { readonly reads: { count: number } } {
+function clusterOf(count: number, hasLeader = false): Cluster & { readonly reads: { count: number } } {
   const text = Array.from(
     { length: count },
     (_, at) => `primitive r${at} ocf:test:Dummy op monitor interval=1h`,
@@ -62,8 +59,10 @@ function clusterOf(
     { name: 'n1', witness: false },
     { name: 'w', witness: true },
   ];
-  const status = async () => ({ resources: [], leader, nodes, reads: reads.count++ });
-  return { self: 'n1', nodes: () => nodes, configuration: () => state, status, reads } as never;
+  const status = async () => ({ resources: [], leader: 'n1', nodes, reads: reads.count++ });
+  const error = { code: 'NO_LEADER', message: 'no leader', details: {} };
+  const request = async () => (hasLeader ? { ok: true, value: await status() } : { ok: false, error });
+  return { self: 'n1', nodes: () => nodes, configuration: () => state, status, request, reads } as never;
 }
 
 test.each(['cibadmin -Q -o nodes', 'crm_verify -L', 'crm_resource --query-xml -r r1'])(
@@ -75,7 +74,7 @@ test.each(['cibadmin -Q -o nodes', 'crm_verify -L', 'crm_resource --query-xml -r
 );
 
 test('with a leader, the daemon itself answers for a section that does not grow with the resources', async () => {
-  const cluster = clusterOf(2000, 'n1');
+  const cluster = clusterOf(2000, true);
   const { stdout } = await runProgram(callOf('cibadmin -Q -o nodes'), cluster);
   expect(stdout).toMatch(/^<nodes>\s*<node id="\d+" uname="n1"\/>\s*<\/nodes>\n$/);
   for (const line of ['cibadmin -Q -o resources', 'cibadmin -Q -o nodes -l', 'cibadmin -R -o nodes'])
