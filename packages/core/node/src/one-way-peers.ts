@@ -52,7 +52,8 @@ export class OneWayPeers {
       membership.ownHealth === 'late' ||
       // If either node has just started, the peer has had no time to receive anything.
       !Number.isFinite(contactMs) ||
-      (last?.contactMs === contactMs && last.isExplained);
+      // A peer that resumes first answers its backlog, which yields a contact that is newer but has already expired.
+      (last?.isExplained === true && (last.contactMs === contactMs || nowMs - contactMs >= detectionMs));
     const earlierMs = last && !isExplained ? last.oneWayMs : Number.NEGATIVE_INFINITY;
     const oneWayMs = !isExplained && nowMs - contactMs >= detectionMs ? nowMs : earlierMs;
     const settledMs = (this.#restartedMs.get(name) ?? this.#startedMs) + settlingMs;
