@@ -204,7 +204,8 @@ test('a step of the recovery does not become the cause of an incident', () => {
 describe('a resource that is down before the incident of another opens', () => {
   const waiting = resource('app', { ...STOPPED, reason: 'waits for web', reasonParts: { waiting: true } });
   const barred = resource('app', { ...STOPPED, reason: 'must run with web' });
-  const web = { resources: [resource('web', STOPPED)], failures: [FAILURE] };
+  const failure = { ...FAILURE, exitReason: 'bad' };
+  const web = { resources: [resource('web', STOPPED)], failures: [failure] };
   /** A restart stops `app` long before `web`, whose start then fails on one node after another. */
   const restarting = () =>
     new Leader()
@@ -217,7 +218,7 @@ describe('a resource that is down before the incident of another opens', () => {
   });
 
   test('has its own incident if it fails itself', () => {
-    const failures = [FAILURE, { ...FAILURE, resource: 'app' }];
+    const failures = [failure, { ...failure, resource: 'app' }];
     const leader = restarting().show({ resources: [...web.resources, barred], failures }, 15);
     expect(leader.open).toMatchObject([{ resources: ['web'] }, { resources: ['app'] }]);
   });
