@@ -130,6 +130,7 @@ scenario(
       if (names.includes(primary)) heardMs = performance.now();
     });
     await expectCommits();
+    await waitFor('its beacon is received', () => heardMs > 0);
     await setPaused(primary, true);
     await awaitSuccessor(nodes);
     await setPaused(primary, false);

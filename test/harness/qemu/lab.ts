@@ -45,7 +45,11 @@ export function scenario(name: string, body: () => Promise<void>): void {
     skip(missing !== undefined, missing);
     onTestFailed(printLogs, 120_000);
     progress(name);
-    await body();
+    // The runner prints a failure only when the whole file has ended.
+    await body().catch((error: unknown) => {
+      progress(`failed: ${error}`);
+      throw error;
+    });
   });
 }
 
