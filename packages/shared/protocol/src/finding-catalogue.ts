@@ -928,7 +928,7 @@ export const FINDINGS = {
   WATCHDOG_MISSING: {
     source: 'check',
     level: 'warning',
-    meaning: 'A node lacks the watchdog that its settings name, or one that `fencing-watchdog` accepts.',
+    meaning: 'A node lacks a watchdog that its settings and `fencing-watchdog` accept, or has not armed it.',
     remedy: 'Add a watchdog to the host, or load its driver. `holdfast cluster watchdog` shows the devices.',
     checkSubject: 'watchdog',
   },

@@ -8,6 +8,7 @@ export const WATCHDOG_PROBLEMS = {
   'no-action': 'does not reset the host (module parameter action=none)',
   'unknown-action': 'does not report its action',
   missing: 'does not exist',
+  'not-installed': 'is not installed, although the host has its device',
   nowayout: 'cannot be stopped (nowayout), so each restart of the daemon would reset the host',
   'guest-tco': 'belongs to the emulated chipset, which need not reset the guest',
   'in-use': 'is held by another program, such as sbd or systemd',

@@ -20,14 +20,14 @@ const DETECT_TIMEOUT_MS = 2000;
 
 let guest: Promise<boolean> | undefined;
 
-/** Returns the host's watchdogs, including those whose driver is installed but not loaded. It opens none. */
+/** Returns the host's watchdogs, including those whose driver is not loaded. It opens none. */
 export async function findWatchdogs(search: WatchdogSearch): Promise<WatchdogDevice[]> {
   const { device, root = '/' } = search;
   const names = globSync('watchdog*', { cwd: join(root, 'sys/class/watchdog') }).sort();
   // A container shows the watchdogs of its host, but has no files for them.
   const paths = device ? [device] : names.map((name) => join(root, 'dev', name)).filter(existsSync);
-  const modules = device ? [] : loadableDrivers(root);
-  const needsKind = paths.length > 0 || modules.some((name) => name !== 'softdog');
+  const modules = device ? [] : unloadedDrivers(root);
+  const needsKind = paths.length > 0 || modules.some(({ driver }) => driver !== 'softdog');
   const isGuest = needsKind && (search.isGuest ?? (await detectGuest()));
   const kindOf = (driver: string) =>
     [SOFTDOG, 'softdog'].includes(driver) ? 'softdog' : isGuest ? 'emulated' : 'hardware';
@@ -43,7 +43,7 @@ export async function findWatchdogs(search: WatchdogSearch): Promise<WatchdogDev
       ...(isRunning && { isRunning }),
     };
   });
-  return [...found, ...modules.map((driver) => ({ driver, kind: kindOf(driver) }) as const)];
+  return [...found, ...modules.map((each) => ({ ...each, kind: kindOf(each.driver) }) as const)];
 }
 
 export function sysfsBelow(root = '/') {
@@ -69,7 +69,7 @@ function problemOf(driver: WatchdogDriver, isGuest: boolean, isNamed: boolean): 
 }
 
 /** Some distributions keep udev from loading watchdog drivers, and none loads softdog. */
-function loadableDrivers(root: string): string[] {
+function unloadedDrivers(root: string): Pick<WatchdogDevice, 'driver' | 'problem'>[] {
   const aliases = () => globSync(join(root, 'sys/bus/pci/devices/*/modalias'));
   const hasDevice = {
     i6300esb: () => aliases().some((file) => readFileSync(file, 'utf8').startsWith(I6300ESB)),
@@ -77,19 +77,21 @@ function loadableDrivers(root: string): string[] {
     softdog: () => true,
   };
   const cwd = join(root, 'lib/modules', release(), 'kernel/drivers/watchdog');
-  return Object.entries(hasDevice).flatMap(([name, isPresent]) =>
-    !existsSync(join(root, 'sys/module', name)) && globSync(`${name}.ko*`, { cwd }).length > 0 && isPresent()
-      ? name
-      : [],
-  );
+  return Object.entries(hasDevice).flatMap(([driver, isPresent]) => {
+    if (existsSync(join(root, 'sys/module', driver)) || !isPresent()) return [];
+    if (globSync(`${driver}.ko*`, { cwd }).length > 0) return { driver };
+    return driver === 'softdog' ? [] : { driver, problem: 'not-installed' as const };
+  });
 }
 
 /** Without an answer, the host counts as a guest, whose watchdog proves less. */
 function detectGuest(): Promise<boolean> {
   guest ??= new Promise((resolve) => {
-    execFile('systemd-detect-virt', ['--vm'], { timeout: DETECT_TIMEOUT_MS }, (_, output) =>
-      resolve(output.trim() !== 'none'),
-    );
+    execFile('systemd-detect-virt', ['--vm'], { timeout: DETECT_TIMEOUT_MS }, (_, output) => {
+      // A host that was busy is asked again.
+      if (output === '') guest = undefined;
+      resolve(output.trim() !== 'none');
+    });
   });
   return guest;
 }

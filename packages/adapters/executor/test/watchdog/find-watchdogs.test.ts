@@ -114,6 +114,14 @@ test('a driver is loaded only if the host has its device, and only when it is ar
   expect([await found.arm(5000, 'emulated'), isFed(0)]).toEqual([10_000, true]);
 });
 
+test('a device whose driver the kernel lacks is named as such', async () => {
+  put('sys/bus/pci/devices/0000:00:04.0/modalias', 'pci:v00008086d000025ABsv00001AF4sd00001100bc08sc80i00\n');
+  expect(await watchdog(true).arm(5000, 'softdog')).toBeUndefined();
+  expect(log.map(({ message }) => message)).toEqual([
+    'the driver i6300esb (emulated) is not installed, although the host has its device',
+  ]);
+});
+
 test('a repeated search warns once', async () => {
   const none = watchdog(true);
   for (let round = 0; round < 3; round++) await none.arm(5000, 'emulated');

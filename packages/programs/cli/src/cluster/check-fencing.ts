@@ -2,6 +2,7 @@ import type { NodeReport, ResourceReport, StatusReport } from '@holdfast/client'
 import { assess } from '@holdfast/health';
 import { isFenceAgent } from '@holdfast/model';
 import { type CheckInput, type Finding, finding, good } from './finding.ts';
+import { unarmedNodes } from './watchdog-fencing.ts';
 
 /** Checks that each fence device is started, and that each node can be fenced. */
 export function checkFencing({ status, hasWatchdogTimeout }: CheckInput): Finding[] {
@@ -96,6 +97,7 @@ export function checkTotalPowerLoss({
   const witnesses = status.nodes.filter(({ witness }) => witness).map(({ name }) => name);
   const hasWatchdogs =
     hasWatchdogTimeout &&
+    unarmedNodes(status).length === 0 &&
     machines.every(({ node, watchdog }) => watchdog?.present || witnesses.includes(node));
   // Rule 11: in a tie, a watchdog's timeout confirms nothing.
   const isTied = status.votes.total === 2 && status.votes.object === undefined;

@@ -2,7 +2,7 @@ import type { MachineReport } from '@holdfast/client';
 import { FENCE_SBD, WATCHDOG_KINDS } from '@holdfast/model';
 import { WATCHDOG_RISKS } from '@holdfast/protocol';
 import { type CheckInput, type Finding, finding, good, listOf } from './finding.ts';
-import { watchdogLack } from './watchdog-fencing.ts';
+import { unarmedNodes, watchdogLack } from './watchdog-fencing.ts';
 
 export function checkWatchdogs({
   status,
@@ -26,6 +26,18 @@ export function checkWatchdogs({
     return lacks.map(({ problem, remedy }) =>
       finding('WATCHDOG_MISSING', `cannot be armed: ${problem}`, remedy),
     );
+  // A device proves nothing by being there: its driver may not load, or it may have failed its test.
+  const unarmed = hasWatchdogTimeout
+    ? unarmedNodes(status).filter((name) => hosts.some(({ node, watchdog }) => node === name && watchdog))
+    : [];
+  if (unarmed.length > 0)
+    return [
+      finding(
+        'WATCHDOG_MISSING',
+        `is not armed on ${listOf(unarmed)}`,
+        'see watchdog-unavailable in the log there',
+      ),
+    ];
   const without = hosts.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
   const risks = watchdogKind ? [] : unchosenKinds(hosts);
   if (without.length === 0)

@@ -9,6 +9,7 @@ import type {
 } from '@holdfast/client';
 import { findWatchdogs, withHolders } from '@holdfast/executor/find-watchdogs';
 import type { ConfigurationDraft } from '@holdfast/formats';
+import { assess } from '@holdfast/health';
 import { ConfigurationFacts, HoldfastError, WATCHDOG_KINDS, type WatchdogKind } from '@holdfast/model';
 import {
   acceptedWatchdogs,
@@ -30,6 +31,11 @@ export interface WatchdogHost extends Pick<MachineReport, 'node' | 'watchdogs' |
   readonly isUnheard?: boolean;
 }
 
+const REMEDIES: Partial<Record<NonNullable<WatchdogDevice['problem']>, string>> = {
+  missing: 'load the driver, or remove "watchdog" from holdfast.json and restart the daemon',
+  'in-use': "make the other program release it, as by removing systemd's RuntimeWatchdogSec",
+  'not-installed': "install a kernel that has the driver, such as the distribution's standard one",
+};
 const ADD_BY_PLATFORM: Readonly<Record<string, string>> = {
   KVM: 'add the watchdog i6300esb with the action reset to the virtual machine, and power it off and on',
   VMware: 'power the virtual machine off, and add a watchdog timer to it',
@@ -45,6 +51,17 @@ export function watchdogHosts(
   return nodes
     .filter(({ witness }) => !witness)
     .map(({ name }) => machines.find(({ node }) => node === name) ?? { node: name, isUnheard: true });
+}
+
+/** Returns the nodes that have no armed watchdog, although they are online and not in maintenance. */
+export function unarmedNodes(status: StatusReport): string[] {
+  if (assess(status).problems.some(({ code }) => code === 'CLUSTER_MAINTENANCE')) return [];
+  return status.nodes
+    .filter(
+      (each) =>
+        each.state === 'online' && !each.witness && !each.maintenance && each.watchdogMs === undefined,
+    )
+    .map(({ name }) => name);
 }
 
 /** Returns this host before it belongs to a cluster. A daemon that is already set up may hold a device itself. */
@@ -72,14 +89,12 @@ export function watchdogLack(
       remedy: `finish the upgrade of Holdfast on ${node}`,
     };
   if (acceptedWatchdogs(watchdogs, weakest).length > 0) return undefined;
-  const has = (problem: WatchdogDevice['problem']) => watchdogs.some((each) => each.problem === problem);
-  const step = has('missing')
-    ? 'load the driver, or remove "watchdog" from holdfast.json and restart the daemon'
-    : has('in-use')
-      ? "make the other program release it, as by removing systemd's RuntimeWatchdogSec"
-      : weakest === 'hardware' && watchdogs.some(({ kind }) => kind === 'emulated')
-        ? 'use a fence device, because a virtual machine has no hardware watchdog'
-        : (ADD_BY_PLATFORM[platform?.name ?? ''] ?? ADD_ELSEWHERE);
+  const step =
+    weakest === 'hardware' && watchdogs.some(({ kind }) => kind === 'emulated')
+      ? 'use a fence device, because a virtual machine has no hardware watchdog'
+      : (watchdogs.map(({ problem }) => problem && REMEDIES[problem]).find(Boolean) ??
+        ADD_BY_PLATFORM[platform?.name ?? ''] ??
+        ADD_ELSEWHERE);
   return { problem: `on ${node}, ${whyNoWatchdog(watchdogs, weakest)}`, remedy: `on ${node}, ${step}` };
 }
 

@@ -132,7 +132,12 @@ describe('cluster check', () => {
     'says whether a host that loses its BMC fails over (%i voters, watchdogs: %s)',
     (total, hasWatchdogTimeout, text, action) => {
       const resources = [{ ...DEVICE, agent: 'stonith:fence_ipmilan' }];
-      const status = { ...statusOf([LINK], {}), resources, votes: { total } } as unknown as StatusReport;
+      const base = statusOf([LINK], {});
+      const nodes = base.nodes.map((each) => ({
+        ...each,
+        ...(hasWatchdogTimeout && { watchdogMs: 10_000 }),
+      }));
+      const status = { ...base, nodes, resources, votes: { total } } as unknown as StatusReport;
       const machines = ['a', 'b'].map((name) =>
         machine(name, { watchdog: { device: '/dev/watchdog', present: true } }),
       );
@@ -142,6 +147,18 @@ describe('cluster check', () => {
       expect(finding?.action ?? '').toMatch(action);
     },
   );
+
+  test('does not count on a watchdog that is present but not armed', () => {
+    const base = statusOf([LINK], {});
+    const nodes = base.nodes.map((each) => ({ ...each, ...(each.name === 'a' && { watchdogMs: 10_000 }) }));
+    const resources = [{ ...DEVICE, agent: 'stonith:fence_ipmilan' }];
+    const status = { ...base, nodes, resources, votes: { total: 3 } } as unknown as StatusReport;
+    const watchdog = { device: '/dev/watchdog', present: true };
+    const machines = { machines: ['a', 'b'].map((name) => machine(name, { watchdog })), unheard: [] };
+    const findings = checkCluster({ status, machines, hasWatchdogTimeout: true });
+    expect(textsOf(findings, 'watchdog')).toEqual(['problem: is not armed on b']);
+    expect(findings.find(({ text }) => text.includes('BMC'))?.code).toBe('FENCING_NEEDS_POWER');
+  });
 
   test('reports a lossy link between any two nodes', () => {
     const findings = found([machine('a'), machine('b', { lossyLinks: [{ peer: 'a', link: 1 }] })]);
