@@ -9,6 +9,7 @@ import {
   namedAgents,
 } from '@holdfast/model';
 import type { AgentSource } from '../configuration/installed-agents.ts';
+import { shortStopTimeouts } from './stop-timeouts.ts';
 
 /** Problems found by checking a configuration against the metadata of its agents. */
 export interface AgentFindings {
@@ -26,6 +27,18 @@ export async function agentFindings(
   client: AgentSource,
   configuration: Configuration,
   before: Configuration = EMPTY_CONFIGURATION,
+): Promise<AgentFindings> {
+  const { errors, warnings } = await metadataFindings(client, configuration, before);
+  const short = await shortStopTimeouts(configuration, changedPart(configuration, before).resources);
+  const old = short.length > 0 ? await shortStopTimeouts(before, before.resources) : [];
+  const added = short.filter(({ problem }) => !old.some((each) => each.problem === problem));
+  return { errors: [...errors, ...added], warnings };
+}
+
+async function metadataFindings(
+  client: AgentSource,
+  configuration: Configuration,
+  before: Configuration,
 ): Promise<AgentFindings> {
   const users = namedAgents(changedPart(configuration, before));
   const names = [...users.keys()];
