@@ -103,6 +103,23 @@ describeCommands({ ...POSTGRES, database }, ({ databases, run, awaitHealthy }) =
     expect(await sql(primary, 'select count(*) from carts', 'shop')).toBe('1000');
   });
 
+  test('a change that is sent in parts needs the same consent', async () => {
+    const { primary } = await awaitHealthy();
+    const load = (statement: string, flags: string) =>
+      primary
+        .script(`for i in $(seq 200); do
+          echo "primitive pad$i ocf:heartbeat:Dummy params fake=$(printf %01000d $i) meta target-role=Stopped"
+        done > /tmp/large.crm; echo '${statement}' >> /tmp/large.crm`)
+        .then(() => run(primary, `configure load /tmp/large.crm ${flags}`));
+    for (const statement of [
+      `location away pgs -inf: ${primary.name}`,
+      `node ${primary.name} attributes standby=on`,
+    ])
+      expect(await load(statement, ''), statement).toMatch(/carts.*--accept .*exit [1-9]/s);
+    expect(await load(`location near pgs 1: ${primary.name}`, '--dry-run')).toMatch(/exit 0\s*$/);
+    expect(await sql(primary, 'select count(*) from carts', 'shop')).toBe('1000');
+  });
+
   test('of two simultaneous standbys that leave no replica, one is refused', async () => {
     const { replica, other } = await awaitHealthy();
     const outputs = await Promise.all([replica, other].map(({ name }) => run(other, `node standby ${name}`)));

@@ -62,7 +62,10 @@ export async function checkChange(
   const movesResources = affectsPlacement(change, before);
   const isAllAccepted = COST_KINDS.every((each) => accept.includes(each));
   const costly =
-    movesResources && !isAllAccepted && inspectableDatabases(before).length > 0 && (await partial());
+    movesResources &&
+    !isAllAccepted &&
+    inspectableDatabases(before).length > 0 &&
+    ((await partial()) ?? (await roughPreview(source, change)));
   const costs = costly ? await checkCosts(source, costly, accept) : [];
   if (level === 'none') return {};
   const deletes = await harmOf(source, before, change);
@@ -84,6 +87,17 @@ export async function checkChange(
     ...(predicted && { plan: predicted }),
     ...(unreported.length > 0 && { unreported }),
   };
+}
+
+/** Stands in for the leader's preview of a change that is too large to be sent to it. */
+async function roughPreview(
+  source: CheckSource,
+  { operations }: ConfigurationChange,
+): Promise<PartialPreview | undefined> {
+  const present = await awaitReports(source);
+  if (!present) return undefined;
+  const { now } = present;
+  return { ...present, after: { ...now, configuration: roughlyApplied(now.configuration, operations) } };
 }
 
 /** The codec knows only the path of a value that is too long, and the user needs its name. */

@@ -11,7 +11,7 @@ serveTasks<CheckTask, CheckQuery>(async (configuration, { work, options }, ask):
     status: (given) => query({ kind: 'status', ...(given?.leader && { ofLeader: true }) }),
     preview: (change) =>
       // A change that had to be sent in parts does not fit into a request to the leader.
-      'parts' in work
+      'parts' in work && change !== undefined
         ? Promise.reject(new HoldfastError('REQUEST_TOO_LARGE'))
         : query({ kind: 'preview', change }),
     describeAgents: (agents) => query({ kind: 'agents', agents }),
