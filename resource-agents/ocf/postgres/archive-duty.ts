@@ -129,6 +129,11 @@ export function owedFiles(pgdata: string, { files = [] }: ArchiveDuty): string[]
   );
 }
 
+/** Returns the file that has the time of a gap in the archive, until a later backup is known. A rewind copies it. */
+export function gapFile(pgdata: string): string {
+  return join(pgdata, 'pg_wal/holdfast-archive-gap');
+}
+
 export function statusFile(pgdata: string, name: string, status: 'ready' | 'done'): string {
   return join(pgdata, 'pg_wal/archive_status', `${name}.${status}`);
 }

@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { pgbackrestIn } from '@holdfast/replication';
 import { Cron } from 'croner';
+import { gapFile } from './archive-duty.ts';
 import { jobState } from './jobs.ts';
 import type { Context } from './parameters.ts';
 import type { ServerStatus } from './server-status.ts';
@@ -22,8 +24,19 @@ export function scheduleProblem(context: Context): string | undefined {
   return isValid ? undefined : `the schedule "${schedule}" is not a cron expression such as "0 2 * * *"`;
 }
 
-/** Returns what keeps a primary from having its backups. */
-export function backupWarnings(context: Context, { archiveCommand }: ServerStatus): string[] {
+/** Returns what keeps the database from being restored. A gap is reported by the node that has found it. */
+export function backupWarnings(context: Context, { archiveCommand, recovery }: ServerStatus): string[] {
+  const gap = gapFile(context.parameters.pgdata);
+  const remedy = pgbackrestIn(archiveCommand)
+    ? 'run holdfast db backup'
+    : `take a base backup, and delete ${gap}`;
+  return [
+    ...(existsSync(gap) ? [`the WAL archive may have a gap since a promotion: ${remedy}`] : []),
+    ...(recovery ? [] : jobWarnings(context, archiveCommand)),
+  ];
+}
+
+function jobWarnings(context: Context, archiveCommand: string): string[] {
   if (!pgbackrestIn(archiveCommand))
     return context.parameters.backup_schedule
       ? ['no backup is taken, because pgBackRest does not archive the WAL']

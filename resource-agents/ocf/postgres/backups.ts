@@ -1,8 +1,10 @@
+import { readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { AgentError } from '@holdfast/agent-sdk';
+import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
 import { type BackupSurvey, pgbackrestIn } from '@holdfast/replication';
 import type { RehearsalFacts } from '../../shared/database/rehearsal.ts';
 import { allGroups, identityOf } from '../../shared/database/server-programs.ts';
+import { gapFile } from './archive-duty.ts';
 import { nextBackupMs, scheduleProblem } from './backup-schedule.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { COPY_MS, readControl } from './data-files.ts';
@@ -77,14 +79,16 @@ const RETRY_MS = 15 * 60_000;
 
 /**
  * Begins a backup in the primary's monitor when the repository's last one is older than the last scheduled time. A new
- * primary thus makes up what its predecessor has missed, and a new host needs no timer.
+ * primary thus makes up what its predecessor has missed, and a new host needs no timer. A gap in the archive makes a
+ * scheduled backup due at once.
  */
 export async function beginBackupIfDue(
   context: Context,
-  { node, record, reports }: ClusterView,
+  { node, primary, record, reports }: ClusterView,
   { recovery, archiveCommand }: ServerStatus,
   { lastBackupAtMs }: RehearsalFacts,
 ): Promise<void> {
+  const gapAtMs = openGapMs(context, recovery ? primary?.lastBackupAtMs : lastBackupAtMs);
   if (recovery || record?.primary !== node || !pgbackrestIn(archiveCommand)) return;
   const state = jobState(context, 'backup');
   if (isRunning(state)) return;
@@ -96,7 +100,17 @@ export async function beginBackupIfDue(
     return;
   const nextMs = nextBackupMs(context, Math.max(lastBackupAtMs ?? 0, state?.atMs ?? 0));
   if (nextMs === undefined || context.meta('hands_off') === 'true') return;
-  if (Date.now() < Math.min(nextMs, (failedAtMs ?? Infinity) + RETRY_MS)) return;
+  const dueMs = gapAtMs !== undefined && gapAtMs > (state?.atMs ?? 0) ? 0 : nextMs;
+  if (Date.now() < Math.min(dueMs, (failedAtMs ?? Infinity) + RETRY_MS)) return;
   await stopJob(context, 'backup');
   await startJob(context, 'backup', 'scheduled');
+}
+
+/** Returns when this node has found a gap in the archive, and forgets that once there is a later backup. */
+function openGapMs({ parameters }: Context, lastBackupAtMs = 0): number | undefined {
+  const path = gapFile(parameters.pgdata);
+  const atMs = unlessAbsent(() => Number(readFileSync(path, 'utf8')));
+  if (atMs === undefined || lastBackupAtMs <= atMs) return atMs;
+  rmSync(path, { force: true });
+  return undefined;
 }

@@ -149,7 +149,7 @@ export function reportOf(context: Context, facts: ServerStatus): Omit<replicatio
   const missing = missingFilesReason(context.parameters.pgdata);
   const warnings = [
     ...warningsOf(context, facts),
-    ...(facts.recovery ? [] : backupWarnings(context, facts)),
+    ...backupWarnings(context, facts),
     ...sharedWarnings(context),
   ];
   const warning = [missing ?? pgdataFullReason(context) ?? paused ?? [], voiding, unusedSlots(facts)]

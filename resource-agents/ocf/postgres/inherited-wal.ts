@@ -5,6 +5,7 @@ import { postmasterPid, signalAll } from '../../shared/processes/server-processe
 import {
   type ArchiveDuty,
   filesBefore,
+  gapFile,
   mark,
   owedFiles,
   readDuty,
@@ -14,6 +15,7 @@ import {
 } from './archive-duty.ts';
 import { type ClusterView, noteInHistory } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
+import { replaceServerFile } from './server-file.ts';
 import { positionOf, query, type ServerStatus } from './server-status.ts';
 import { segmentStart } from './wal-position.ts';
 
@@ -60,8 +62,10 @@ async function takeOver(context: Context, facts: ServerStatus, { from }: Archive
   restoreKeptWal(pgdata, needed);
   const files = needed.filter((name) => existsSync(join(pgdata, 'pg_wal', name)));
   for (const name of files) rmSync(statusFile(pgdata, name, 'done'), { force: true });
-  writeDuty(pgdata, { from, files });
   const missing = needed.length - files.length;
+  const path = gapFile(pgdata);
+  if (missing > 0) replaceServerFile(pgdata, { path, temporary: `${path}.new` }, String(Date.now()));
+  writeDuty(pgdata, { from, files });
   if (missing > 0)
     await noteInHistory(
       context,

@@ -140,6 +140,22 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))('the WAL arch
       );
   });
 
+  test('has a gap if the promoted replica lacks a file, and warns until that is dealt with', async () => {
+    breakArchive();
+    const [lost] = [writeSegment(n1), writeSegment(n1)];
+    await after(n2, () => n2.query('select count(*) from t')).toBe('2');
+    rmSync(join(n2.pgdata, 'pg_wal', lost));
+    await failOver();
+    repairArchive();
+    await expectArchived([]);
+    const file = join(n2.pgdata, 'pg_wal/holdfast-archive-gap');
+    await after(n2, () => reportOf(n2)?.warnings).toEqual([
+      `the WAL archive may have a gap since a promotion: take a base backup, and delete ${file}`,
+    ]);
+    rmSync(file);
+    await after(n2, () => reportOf(n2)?.warnings ?? []).toEqual([]);
+  });
+
   test('passes over a file that is already there, without a warning', async () => {
     const present = writeSegment(n1);
     await expect.poll(() => readdirSync(archive), POLL_OPTIONS).toContain(present);
