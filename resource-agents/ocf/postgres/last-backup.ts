@@ -3,6 +3,7 @@ import type { RehearsalFacts } from '../../shared/database/rehearsal.ts';
 import { nextBackupMs } from './backup-schedule.ts';
 import type { Context } from './parameters.ts';
 import { backupsOf, Repository } from './pgbackrest.ts';
+import type { ServerStatus } from './server-status.ts';
 
 /** Less than the limit of an examination, whose end would count as an obstacle. */
 const INFO_MS = 6000;
@@ -10,11 +11,25 @@ const DAY_MS = 86_400_000;
 /** The number of backups from which their rhythm is taken. A week of daily ones includes a pause at the weekend. */
 const RECENT = 8;
 
-/** Asks pgBackRest for the newest backup of this database, if `archive_command` uses that program. */
-export async function lastBackup(context: Context, command: string, system: string): Promise<RehearsalFacts> {
+/** How long a repository may fail to answer while no backup is known. */
+const UNREAD_MS = 10 * 60_000;
+
+/**
+ * Asks pgBackRest for the newest backup of this database, if `archive_command` uses that program.
+ * @param known the last report, which holds while the repository does not answer
+ */
+export async function lastBackup(
+  context: Context,
+  { archiveCommand: command, system }: Pick<ServerStatus, 'archiveCommand' | 'system'>,
+  known: Pick<RehearsalFacts, 'lastBackupAtMs' | 'backupDueAtMs'> | undefined,
+): Promise<RehearsalFacts> {
   if (!pgbackrestIn(command)) return {};
   const stanza = await new Repository(context, command).stanza(INFO_MS).catch((error: Error) => error);
-  if (stanza instanceof Error) return { notes: [`the last backup is unknown: ${stanza.message}`] };
+  if (stanza instanceof Error) {
+    const { lastBackupAtMs, backupDueAtMs = Date.now() + UNREAD_MS } = known ?? {};
+    const notes = [`the last backup is unknown: ${stanza.message}`];
+    return { notes, backupDueAtMs, ...(lastBackupAtMs !== undefined && { lastBackupAtMs }) };
+  }
   const timesMs = backupsOf(stanza, system).map(({ timestamp }) => timestamp.stop * 1000);
   const lastMs = timesMs.at(-1);
   if (lastMs === undefined)

@@ -12,7 +12,7 @@ import {
   rebuildProblem,
   recentFacts,
 } from '../../shared/database/rehearsal.ts';
-import { lastLine, programDirectory } from '../../shared/database/server-programs.ts';
+import { identityOf, lastLine, programDirectory } from '../../shared/database/server-programs.ts';
 import { FOREIGN_ENTRIES } from '../../shared/database/set-aside.ts';
 import { type ClusterView, connectionTo } from './cluster-view.ts';
 import { isMountPoint, pgdataFullReason } from './data-files.ts';
@@ -95,7 +95,7 @@ async function costlyFacts(
     status.recovery || archiveCommand === ''
       ? {}
       : recentFacts({ ...backups, steadySeconds: STEADY_SECONDS.backup }, () =>
-          lastBackup(context, archiveCommand, system),
+          lastBackup(context, status, view.own),
         ),
     recentFacts({ path, key, isUrgent, steadySeconds: STEADY_SECONDS.local }, () => examine(context, status)),
     recentFacts({ path: `${path}-peers`, key: peerKey, isUrgent, steadySeconds: STEADY_SECONDS.peers }, () =>
@@ -158,7 +158,11 @@ async function examine(context: Context, status: ServerStatus | undefined): Prom
 async function copyFacts(context: Context, version?: string): Promise<RehearsalFacts> {
   const { pgdata, create_replica_command: command } = context.parameters;
   const programs = programDirectory(context, '/', version);
-  const printed = await context.run(join(programs, 'pg_ctl'), ['--version'], { timeoutMs: 10_000 });
+  const printed = await context.run(join(programs, 'pg_ctl'), ['--version'], {
+    ...(await identityOf(context)),
+    cwd: '/',
+    timeoutMs: 10_000,
+  });
   const series = /\) (\d+)/.exec(printed.stdout)?.[1];
   if (series === undefined) throw new AgentError(`pg_ctl does not print its version: ${lastLine(printed)}`);
   const missing = command ? undefined : missingProgram(programs, 'pg_basebackup');

@@ -1,6 +1,8 @@
+import { AgentContext, parameter } from '@holdfast/agent-sdk';
 import { replicaWarnings } from '@holdfast/replication';
 import { expect, test } from 'vitest';
-import { toleratedAgeMs } from '../../ocf/postgres/last-backup.ts';
+import { lastBackup, toleratedAgeMs } from '../../ocf/postgres/last-backup.ts';
+import { PARAMETERS } from '../../ocf/postgres/parameters.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -21,4 +23,24 @@ test.each([
     );
   expect(warningsAfter(toleratedDays * DAY_MS - 1)).toEqual([]);
   expect(warningsAfter(toleratedDays * DAY_MS)).toEqual([expect.stringContaining('days old')]);
+});
+
+test.each([
+  [{ lastBackupAtMs: Date.now() - DAY_MS, backupDueAtMs: Date.now() + 60_000 }, /the last backup is .* old/],
+  [undefined, /cannot list the backups/],
+])('a repository that does not answer does not hide that a backup is overdue (%#)', async (known, text) => {
+  const values: Record<string, string> = { pgdata: '/nonexistent', user: 'nobody' };
+  const parameters = parameter.readParameters(PARAMETERS, (name) => values[name]);
+  const context = new AgentContext({
+    parameters,
+    operation: 'monitor',
+    environment: {},
+    log: () => undefined,
+  });
+  const status = { archiveCommand: '/nonexistent/pgbackrest --stanza=pg archive-push %p', system: '1' };
+  const facts = await lastBackup(context, status, await lastBackup(context, status, known));
+  const warningsIn = (ms: number) =>
+    replicaWarnings({ node: 'n1', role: 'primary', atMs: Date.now() + ms, ...facts }, []);
+  expect(warningsIn(0)).toEqual([]);
+  expect(warningsIn(3_600_000)).toEqual([expect.stringMatching(text)]);
 });

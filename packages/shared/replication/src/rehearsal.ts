@@ -127,8 +127,8 @@ export function replicaWarnings(report: CopyReport, reports: readonly CopyReport
 
 function backupWarnings({ atMs, lastBackupAtMs, backupDueAtMs }: CopyReport): string[] {
   if (backupDueAtMs === undefined || atMs < backupDueAtMs) return [];
-  if (lastBackupAtMs === undefined)
-    return ['pgBackRest has no backup of this database: run holdfast db backup'];
+  if (backupDueAtMs === 0) return ['pgBackRest has no backup of this database: run holdfast db backup'];
+  if (lastBackupAtMs === undefined) return ['pgBackRest cannot list the backups: check its repository'];
   return [`the last backup is ${formatAge(atMs - lastBackupAtMs)} old: check the job that takes the backups`];
 }
 
