@@ -3,7 +3,7 @@ import { ArgumentError, NotConfiguredError, NotInstalledError } from '@holdfast/
 import { isExecutable } from '@holdfast/executor/host';
 import { isTrue } from '@holdfast/model';
 import { NOT_FOUND } from './initiation-record.ts';
-import { type Context, NO_KEYFILE, resourceId } from './parameters.ts';
+import { type Context, NO_KEYFILE, resourceId, serverUser } from './parameters.ts';
 
 /** Rejects parameters that cannot work on any node. @throws NotConfiguredError */
 export function validateParameters({ parameters }: Context): void {
@@ -58,11 +58,11 @@ export async function validateConfigFile(context: Context): Promise<void> {
   const { config, keyfile, tls_certificate } = context.parameters;
   if (config === undefined) return;
   // Let mongod parse the file and print its settings in a canonical form, which the patterns below can match.
-  const { code, stdout, stderr } = await context.run(mongodPath(context), [
-    '--config',
-    config,
-    '--outputConfig',
-  ]);
+  const { code, stdout, stderr } = await context.run(
+    mongodPath(context),
+    ['--config', config, '--outputConfig'],
+    { ...(await serverUser(context)), cwd: '/' },
+  );
   if (code !== 0)
     throw new ArgumentError(`mongod rejects ${config}: ${(stderr || stdout).trim().split('\n')[0]}`);
   const refusals: readonly (readonly [RegExp, boolean, string])[] = [

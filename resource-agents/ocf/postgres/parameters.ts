@@ -1,4 +1,5 @@
 import { type AgentContext, parameter } from '@holdfast/agent-sdk';
+import { resourceIdOf } from '@holdfast/model';
 import { backgroundContext } from '../../shared/processes/background-context.ts';
 
 /** Parameters of `ocf:holdfast:postgres`. */
@@ -196,4 +197,11 @@ export function adminRole({ parameters }: Context): string {
 export function isManaged({ parameters }: Context): boolean {
   // The superuser must not get a password with which it could log in from anywhere.
   return Boolean(parameters.replication_password) && parameters.replication_user !== parameters.user;
+}
+
+/** Returns the roles that serve only the cluster, and so go with it. */
+export function ownRoles(context: Context): string[] {
+  const { replication_user: replicator } = context.parameters;
+  const isGenerated = replicator === `holdfast_${resourceIdOf(context.instance)}`;
+  return [adminRole(context), ...(isGenerated ? [replicator] : [])];
 }

@@ -1,7 +1,6 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { resourceIdOf } from '@holdfast/model';
 import { replaceFileSync, syncDirectorySync } from '@holdfast/store/files';
 import { directoryState } from '../../shared/database/new-database.ts';
 import { lastLine, programDirectory, runAsServerUser } from '../../shared/database/server-programs.ts';
@@ -10,7 +9,7 @@ import { changeSettings } from './auto-conf.ts';
 import { mainFile } from './configuration-files.ts';
 import { readControl, shutdownId } from './data-files.ts';
 import { startFile } from './packaged-cluster.ts';
-import { adminRole, type Context } from './parameters.ts';
+import { type Context, ownRoles } from './parameters.ts';
 import { REWIND_FUNCTIONS } from './remote-primary.ts';
 import { isStandby } from './server-status.ts';
 import { dissolveShared } from './shared-configuration.ts';
@@ -58,9 +57,8 @@ export async function release(context: Context, shutdown: string): Promise<strin
 
 /** Drops the roles that the cluster has made. One that owns something cannot be dropped, and loses its login. */
 async function dropRoles(context: Context): Promise<void> {
-  const { pgdata, replication_user: replicator } = context.parameters;
-  const isGenerated = replicator === `holdfast_${resourceIdOf(context.instance)}`;
-  const roles = [adminRole(context), ...(isGenerated ? [replicator] : [])];
+  const { pgdata } = context.parameters;
+  const roles = ownRoles(context);
   // In single-user mode, each line is a transaction, and an error does not end the session.
   const lines = [
     'set default_transaction_read_only = off',

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { constants, existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, ReplicationBoard, unlessAbsent } from '@holdfast/agent-sdk';
 import { decodeKeyValues, type ReplicationRecord, type RestoredData } from '@holdfast/replication';
@@ -37,6 +37,8 @@ import { historyName, timelineHistory } from './wal-position.ts';
 const PRESENT_FILES = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf', 'holdfast-peers'];
 const NEXT_TRANSACTION = 'select pg_snapshot_xmax(pg_current_snapshot())';
 const ARCHIVE_WAIT_MS = 90_000;
+/** Root would copy whatever a link points to into a file of the server's user. */
+const UNLINKED = { encoding: 'utf8', flag: constants.O_RDONLY | constants.O_NOFOLLOW } as const;
 const NO_TARGET = Object.fromEntries(TARGETS.map((name) => [name, undefined]));
 
 /** The database that is being replaced. */
@@ -133,7 +135,7 @@ async function fetchBackup(
   const timeline = await timelineAt(timeMs, present.timeline, async (each) => {
     const own = join(context.parameters.pgdata, 'pg_wal', historyName(each));
     // The archive lacks the history from before the first backup, and a data directory that of an abandoned branch.
-    const text = unlessAbsent(() => readFileSync(own, 'utf8')) ?? (await repository.history(each));
+    const text = unlessAbsent(() => readFileSync(own, UNLINKED)) ?? (await repository.history(each));
     writeServerFile(join(work, 'pg_wal'), historyName(each), text);
     return text;
   });

@@ -12,7 +12,7 @@ import { postmasterPid, signalAll } from '../../shared/processes/server-processe
 import { AUTO_CONF } from './auto-conf.ts';
 import { hbaFile, mainFile, settingsIn } from './configuration-files.ts';
 import { ManagedSection } from './managed-section.ts';
-import { adminRole, type Context, isManaged } from './parameters.ts';
+import { adminRole, type Context, isManaged, ownRoles } from './parameters.ts';
 import { query } from './server-status.ts';
 import { ownSettings } from './server-tls.ts';
 import { settingsProblem } from './setting-checks.ts';
@@ -172,10 +172,14 @@ function agentRules(context: Context): string[] {
       ),
     ),
     // The role can read every file of the server, so a rule for all clients must not admit it.
-    ...(nodes ? [`host all "${replicator}" all reject`] : []),
+    ...(nodes ? [rejectionOf(replicator)] : []),
     ...['samehost', ...(nodes ?? [])].map((each) => `host all "${adminRole(context)}" ${each} scram-sha-256`),
-    `host all "${adminRole(context)}" all reject`,
+    rejectionOf(adminRole(context)),
   ];
+}
+
+function rejectionOf(role: string): string {
+  return `host all "${role}" all reject`;
 }
 
 function rulesOf(context: Context): string[] {
@@ -206,11 +210,16 @@ async function sectionsOf(
 /** Hands the files back to the host. The shared settings and rules stay in effect. @throws AgentError */
 export async function dissolveShared(context: Context): Promise<void> {
   const { settings, hba, passwords } = await sectionsOf(context);
-  const roles = [context.parameters.replication_user, adminRole(context)].map((each) => ` "${each}" `);
+  const { replication_user: replicator } = context.parameters;
+  const roles = [replicator, adminRole(context)].map((each) => ` "${each}" `);
+  // A role with a chosen name keeps its login, with which it could read every file of the server.
+  const kept = ownRoles(context).includes(replicator) ? undefined : rejectionOf(replicator);
   await withSharedLock(context, async () => {
     passwords.dissolve(() => false);
     settings.dissolve(() => true);
-    hba.dissolve((line) => !AGENT_RULE.test(line) || !roles.some((each) => line.includes(each)));
+    hba.dissolve(
+      (line) => line === kept || !AGENT_RULE.test(line) || !roles.some((each) => line.includes(each)),
+    );
   });
 }
 

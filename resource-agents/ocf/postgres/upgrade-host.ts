@@ -151,7 +151,7 @@ async function copyConfiguration(context: Context, pgdata: string, directory: st
   await copyAsServer(context, ['-T', present, draft]);
   const main = join(draft, 'postgresql.conf');
   const text = readFileSync(main, 'utf8').replace(pattern, (found) => renamed.get(found) ?? found);
-  replaceFileSync(main, text, { mode: 0o644, owner: statSync(draft) });
+  replaceFileSync(main, text, { mode: statSync(main).mode & 0o777, owner: statSync(draft) });
   await makeServerDirectory(context, dirname(directory), 0o755);
   await copyAsServer(context, ['--backup=numbered', '-T', draft, directory]);
   rmSync(draft, { recursive: true });
@@ -163,5 +163,8 @@ async function copyConfiguration(context: Context, pgdata: string, directory: st
 }
 
 async function versionIn(context: Context, programs: string): Promise<string | undefined> {
-  return /\) ([\d.]+)/.exec((await context.run(join(programs, 'postgres'), ['--version'])).stdout)?.[1];
+  const options = { ...(await identityOf(context)), cwd: '/' };
+  return /\) ([\d.]+)/.exec(
+    (await context.run(join(programs, 'postgres'), ['--version'], options)).stdout,
+  )?.[1];
 }

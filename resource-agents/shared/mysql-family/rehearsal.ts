@@ -3,7 +3,7 @@ import { diskFullReason } from '../database/disk-space.ts';
 import { directoryFacts, obstaclesTo, type RehearsalFacts, rebuildProblem } from '../database/rehearsal.ts';
 import { versionNotes } from '../database/tested-versions.ts';
 import type { Addresses } from './addresses.ts';
-import { findProgram, isInstalled } from './data-directory.ts';
+import { findProgram, identityOf, isInstalled } from './data-directory.ts';
 import type { Context, SqlClient } from './flavor.ts';
 import { optionValue } from './pending-restart.ts';
 import { userProblem } from './replication-user.ts';
@@ -123,9 +123,10 @@ export async function serverNotes(context: Context): Promise<string[]> {
 }
 
 async function installedVersion(context: Context): Promise<string> {
-  const { stdout } = await context.run(findProgram(context, context.flavor.server), [
-    '--no-defaults',
-    '--version',
-  ]);
+  const { stdout } = await context.run(
+    findProgram(context, context.flavor.server),
+    ['--no-defaults', '--version'],
+    { ...(await identityOf(context)), cwd: '/' },
+  );
   return / Ver (\S+)/.exec(stdout)?.[1] ?? 'unknown';
 }

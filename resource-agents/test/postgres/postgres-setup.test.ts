@@ -1,15 +1,26 @@
 // @module-tag system
 
-import { chmodSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AgentContext, parameter } from '@holdfast/agent-sdk';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { ManagedSection } from '../../ocf/postgres/managed-section.ts';
 import { isUnused } from '../../ocf/postgres/packaged-cluster.ts';
 import { type Context, PARAMETERS } from '../../ocf/postgres/parameters.ts';
 import { confirmLogin, createApplication, nextLogin } from '../../ocf/postgres/roles.ts';
 import { initdb } from '../../ocf/postgres/setup.ts';
-import { writePassword } from '../../ocf/postgres/shared-configuration.ts';
+import { dissolveShared, writePassword } from '../../ocf/postgres/shared-configuration.ts';
+import { versions } from '../../ocf/postgres/upgrade-host.ts';
 import { makeDatabase } from '../../shared/database/new-database.ts';
 import { runAsServerUser } from '../../shared/database/server-programs.ts';
 import { isRoot } from '../built-agents.ts';
@@ -94,6 +105,36 @@ describe.skipIf(!isRoot)('a new database', { timeout: 120_000 }, () => {
     });
     // No user has this ID, so that no file of the host can be changed.
     await expect(writePassword(own, { uid: 2 ** 31 - 2, gid: 0 })).rejects.toThrow('line break');
+  });
+
+  const contextWith = (more: Partial<Context['parameters']>) =>
+    new AgentContext<typeof PARAMETERS>({
+      parameters: { ...context.parameters, ...more },
+      operation: 'setup',
+      environment: { PATH: process.env.PATH, OCF_RESOURCE_INSTANCE: 'released', HA_RSCTMP: directory },
+      log: () => undefined,
+    });
+
+  test.each([
+    ['replicator', 'host all "replicator" all reject\n'],
+    ['holdfast_released', ''],
+  ])('a removal leaves the role %s no login from the network', async (role, expected) => {
+    const path = join(pgdata, 'pg_hba.conf');
+    writeFileSync(path, '');
+    new ManagedSection(path, { resource: 'released', place: 'first', owner: statSync(pgdata) }).write([
+      `host postgres "${role}" samehost scram-sha-256`,
+      `host all "${role}" all reject`,
+      `host all "${role}_admin" all reject`,
+    ]);
+    await dissolveShared(contextWith({ replication_user: role }));
+    expect(readFileSync(path, 'utf8')).toBe(expected);
+  });
+
+  test("root does not run the programs, which the server's user may be able to replace", async () => {
+    for (const name of ['pg_ctl', 'postgres'])
+      writeFileSync(join(directory, name), '#!/bin/sh\necho "(PostgreSQL) $(id -u)"\n', { mode: 0o755 });
+    const { installed } = await versions(contextWith({ bindir: directory }));
+    expect(installed).toBe(String(statSync(pgdata).uid));
   });
 
   // Autovacuum does this a minute after the first start. The statistics take object IDs for their long values.
