@@ -76,6 +76,9 @@ describe.skipIf(reason)('the db commands on two nodes', { timeout: 600_000 }, ()
       await holdfast('db settings small --set vacuum_defer_cleanup_age=0');
       await refuses(/refuses the settings.*vacuum_defer_cleanup_age/);
       await holdfast('db settings small --reset vacuum_defer_cleanup_age');
+      await holdfast('db settings small --set archive_command=/bin/true');
+      await refuses(/needs a WAL archive of its own/);
+      await holdfast('db settings small --reset archive_command');
       await expect(holdfast('db upgrade small --to 13')).rejects.toThrow(/which is newer/);
     });
     expect(
@@ -141,5 +144,33 @@ describe.skipIf(reason)('the db commands on two nodes', { timeout: 600_000 }, ()
     await shop.shows('history incident', /the last backup/);
     await m1.type(`chmod 750 ${REPOSITORY}/backup/small`);
     await shop.healthy('small');
+  });
+
+  test('a gap in the archive is closed by a backup outside the schedule', async () => {
+    await holdfast('db backup small --schedule "0 0 29 2 *"');
+    const path = '/var/lib/postgresql/*/small/pg_wal';
+    await reader.onAll(`cd ${path} && date +%s000 > holdfast-archive-gap`);
+    for (const each of cluster.machines)
+      await until(
+        `${each.name} has learnt of a later backup`,
+        150_000,
+        async () => !(await each.type(`ls ${path}`)).includes('holdfast-archive-gap'),
+      );
+    await shop.healthy('small');
+  });
+
+  test('a restore on the only remaining node accepts commits, and waits for a replica once it has one', async () => {
+    const primary = await shop.primary('small');
+    const other = primary === 'm1' ? 'm2' : 'm1';
+    const time = (await holdfast('db psql small -- -Atc "select clock_timestamp()"'))
+      .trim()
+      .split('\n')
+      .at(-1);
+    await holdfast(`node standby ${other} --accept waiting-writes --wait`);
+    expect(await holdfast(`db restore small --time "${time}" --yes`)).toContain('on one disk');
+    await cluster.machine(primary).type('timeout 30 holdfast db psql small -- -qc "create table alone ()"');
+    await holdfast(`node online ${other}`);
+    await shop.healthy('small');
+    await expect(holdfast(`node standby ${other}`)).rejects.toThrow(/waiting-writes/);
   });
 });

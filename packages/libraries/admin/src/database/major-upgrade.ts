@@ -72,6 +72,12 @@ export async function planUpgrade(
   if (other !== undefined) throw procedure.refusal('the nodes have different data directories');
   const parameters = { ...given, target };
   const { command } = await presentBackups(procedure, node);
+  // The new version begins at timeline 1 again, so its files would collide with those in the archive.
+  if (command !== '' && pgbackrestIn(command) === undefined)
+    throw procedure.refusal(
+      'the new version needs a WAL archive of its own: reset archive_command for the upgrade, ' +
+        'and afterwards set it to a new archive and take a base backup',
+    );
   const hasOwnBackups = pgbackrestIn(command) !== undefined && parameter('backup_schedule') === undefined;
   // Only where another tool manages the files can the cluster not take the backups over.
   if (hasOwnBackups && sharingProblem(state) === undefined)

@@ -64,11 +64,15 @@ export async function planRemoval(procedure: DatabaseProcedure): Promise<Removal
   const primary = state.record?.primary ?? '';
   const nodes = state.hosts.filter((node) => state.offlineProblem(node) === undefined);
   await checkNodes(procedure, nodes, 'check-release');
-  const directory = parametersOf(state.information, id)('pgdata');
+  const parameter = parametersOf(state.information, id);
+  const directory = parameter('pgdata');
   const replicas = nodes.filter((node) => node !== primary);
   const steps = [
     `stop and delete ${[id, ...own].join(', ')}`,
     `${primary}: leave the database in ${directory}, without the roles and slots of the cluster`,
+    ...(parameter('backup_schedule')
+      ? [`${primary}: take and expire no more backups, although the server still archives its WAL`]
+      : []),
     ...replicas.map((node) => `${node}: leave a stopped standby in ${directory}`),
     ...state.hosts
       .filter((node) => !nodes.includes(node))

@@ -40,7 +40,7 @@ export async function switchTo<Staged extends StagedData>(
   change: (
     present: ReplicationRecord,
     draft: ConfigurationDraft,
-  ) => Pick<ReplicationRecord, 'superseded'> & { readonly unfinished: string },
+  ) => Pick<ReplicationRecord, 'superseded' | 'hasHadReplica'> & { readonly unfinished: string },
 ): Promise<void> {
   const { client, id } = procedure;
   const operation = 'stopping the primary';

@@ -89,7 +89,7 @@ export async function prepareRestore(
     parameters,
   }).discardAtExit();
   const data = await job.run('the recovery', (problem) => procedure.refusal(problem));
-  return { state, node, request, data, job, steps: stepsOf(state, { node, data, time }) };
+  return { state, node, request, data, job, steps: restoreSteps(state, { node, data, time, directory }) };
 }
 
 /** Gives up the present data for the prepared one. `finishRestore` must follow. @throws HoldfastError */
@@ -105,7 +105,7 @@ export async function applyRestore(
   // The question may have been open for a long time.
   await job.confirm(data, (problem) => procedure.refusal(problem));
   await pauseDatabase(procedure);
-  await switchTo(procedure, { node, staged: data, job }, ({ term }) => {
+  await switchTo(procedure, { node, staged: data, job }, ({ term, hasHadReplica }) => {
     if (term !== state.record?.term) throw procedure.failure(operation, overtaken);
     job.keep();
     const { system, timeline } = data.replaces;
@@ -113,6 +113,7 @@ export async function applyRestore(
     const superseded = { stream, ...(stream === data.system && { lastBranch: data.timeline - 1 }), request };
     return {
       superseded,
+      ...(hasHadReplica && isAlone(state) && { hasHadReplica: false }),
       unfinished: encodeKeyValues({ restore: request, system, timeline: String(timeline) }),
     };
   });
@@ -144,20 +145,38 @@ export async function finishRestore(procedure: DatabaseProcedure): Promise<Datab
   return state;
 }
 
-function stepsOf(
-  state: DatabaseState,
-  { node, data, time }: { readonly node: string; readonly data: RestoredData; readonly time: string },
+/** With `synchronous=strict`, the commits of a restore on the only remaining node would wait for good. */
+function isAlone({ nodes }: Pick<DatabaseState, 'nodes'>): boolean {
+  return nodes.length === 1;
+}
+
+/** Returns the steps to which the operator consents, with everything that they lose. */
+export function restoreSteps(
+  state: Pick<DatabaseState, 'hosts' | 'nodes' | 'primary' | 'reportOf'>,
+  {
+    node,
+    data,
+    time,
+    directory,
+  }: Pick<PreparedRestore, 'node' | 'data'> & {
+    readonly time: string;
+    readonly directory: string | undefined;
+  },
 ): string[] {
   const { lastCommit, laterTransactions } = data;
   const amount = laterTransactions === undefined ? '' : `, about ${laterTransactions} transactions so far`;
   const absent = state.hosts.filter((each) => !state.nodes.includes(each));
-  const local = time === '' ? [] : (state.reportOf(state.primary ?? '')?.localData ?? []);
-  const lost = local.filter(({ kind }) => kind !== 'settings').map(({ name }) => name);
-  const unsaved = lost.length > 0 ? `, and the unlogged rows and replication slots (${lost.join(', ')})` : '';
+  const local = state.reportOf(state.primary ?? '')?.localData ?? [];
+  const [lost, settings] = [false, true].map((isSetting) =>
+    local.flatMap(({ kind, name }) => ((kind === 'settings') === isSetting ? name : [])).join(', '),
+  );
+  const unsaved = lost ? `, and the unlogged rows and replication slots (${lost})` : '';
   return [
-    time === ''
-      ? `give up every commit that the restored data lacks${amount}`
-      : `give up every commit after ${time}${amount}${unsaved}`,
+    `give up every commit ${time === '' ? 'that the restored data lacks' : `after ${time}`}${amount}${unsaved}`,
+    ...(settings
+      ? [`replace the settings of ALTER SYSTEM (${settings}) with those of the restored data`]
+      : []),
+    ...(directory === undefined ? [] : [`leave out the rows of unlogged tables that ${directory} may have`]),
     `make the restored data the primary on ${node}${lastCommit ? `; its last commit is of ${lastCommit}` : ''}`,
     ...(data.hasOldLogins
       ? [
@@ -166,5 +185,6 @@ function stepsOf(
       : []),
     'move the present data aside on every node, and build new replicas',
     ...(absent.length > 0 ? [`do that on ${absent.join(', ')} when the database runs there again`] : []),
+    ...(isAlone(state) ? ['acknowledge commits on one disk until the first replica follows'] : []),
   ];
 }
