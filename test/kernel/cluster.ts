@@ -120,13 +120,8 @@ export function exampleConfiguration(name: string, values: Readonly<Record<strin
   const text = execFileSync(holdfast, ['example', name, '--for', NODES.join(), ...settings], {
     encoding: 'utf8',
   });
-  return slowedDown(text);
-}
-
-/** Lengthens the intervals and timeouts of the operations in a configuration. */
-export function slowedDown(text: string, factor = 6): string {
   return text
-    .replace(/(?<=\sinterval=)(\d+)s/g, (_, seconds) => `${Number(seconds) * factor}s`)
+    .replace(/(?<=\sinterval=)(\d+)s/g, (_, seconds) => `${Number(seconds) * 6}s`)
     .replace(/(?<=\stimeout=)\w+/g, '300s');
 }
 

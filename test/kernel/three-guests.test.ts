@@ -18,13 +18,14 @@ import {
   waitFor,
 } from '../harness/qemu/lab.ts';
 import { installBeacon, watchBeacon } from './beacon.ts';
-import { loadConfiguration, slowedDown, waitForStart } from './cluster.ts';
+import { loadConfiguration, waitForStart } from './cluster.ts';
 
 /* Each scenario continues from the previous one, because a database does not survive the stall after a restore. */
 
 const ADDRESS = '10.77.0.100';
-/** The waits of `cluster init` and `cluster join` grow with it, and three busy guests need them. */
-const DETECTION_MS = 15_000;
+/** The guests' clocks run this many times slower, so that their emulated CPUs can keep the default timing. */
+const SLOWDOWN = 8;
+const TOLERANCE_MS = 5000;
 const HANG_KERNEL = 'sysctl -q kernel.panic=0; sync; (sleep 1; echo c > /proc/sysrq-trigger) &';
 const KILL_DAEMON = 'systemctl kill --kill-who=main --signal=KILL holdfastd; systemctl stop holdfastd';
 
@@ -68,7 +69,7 @@ async function healthyCluster(): Promise<{ primary: Guest; other: Guest }> {
     'commits wait for either replica',
     async () => {
       // `db status` would take the CPU time that the rejoining node needs. The daemon serves these tools itself.
-      const { output } = await tryRun('node3', 'sleep 10; crm_mon -1A; cibadmin -Q -o crm_config');
+      const { output } = await tryRun('node3', 'sleep 1; crm_mon -1A; cibadmin -Q -o crm_config');
       const isReplicated = output.match(/sync=waits/g)?.length === 2 && /among=node\d,node\d/.test(output);
       return isReplicated && /Promoted: \[ (node\d)/.exec(output)?.[1];
     },
@@ -84,30 +85,23 @@ async function awaitSuccessor({ primary, other }: { primary: Guest; other: Guest
 }
 
 scenario("the tutorial's database survives a pulled plug", async () => {
-  await freshGuests();
+  await freshGuests(SLOWDOWN);
   const steps = ['Create the cluster', 'Create a database'].flatMap((heading) =>
     stepsOf(readGuide('first-cluster.md', heading)),
   );
   expect(steps.length).toBeLessThanOrEqual(5);
   let token = '';
   for (const step of steps) {
-    // An emulated CPU needs a longer detection timeout, and longer waits of the commands.
-    const line = withToken(step.command, token)
-      .replace('192.0.2.20', ADDRESS)
-      .replace('cluster init', `$& --detection-timeout ${DETECTION_MS}ms`);
-    const output = await run(step.node.replace('m', 'node') as Guest, `${line} --timeout 120`, 1400);
+    const line = withToken(step.command, token).replace('192.0.2.20', ADDRESS);
+    const output = await run(step.node.replace('m', 'node') as Guest, line, 1400);
     expect(missingLines(step, output.replaceAll(/\bnode(?=\d)/g, 'm')), output).toEqual([]);
     token = /hf1\.\S+/.exec(output)?.[0] ?? token;
     url = /^postgresql:\S+/m.exec(output)?.[0] ?? url;
     progress(step.command);
-    // A busy guest can stall for longer than the default timeout.
-    if (step === steps[0]) await loadConfiguration('property fencing-watchdog-timeout=30s');
   }
   expect(await runClient('psql', [url, '-Xqc', 'create table orders (id int)'])).toMatchObject({ code: 0 });
   await installBeacon(GUESTS);
-  // At their usual intervals, the monitors of three emulated CPUs take more than two real ones.
-  await loadConfiguration(`${slowedDown(await run('node1', 'holdfast configure show pg --timeout 120'), 4)}
-primitive beacon ocf:lab:beacon
+  await loadConfiguration(`primitive beacon ocf:lab:beacon
 colocation with-primary inf: beacon pg-address`);
   startWriter(ADDRESS);
   await expectCommits();
@@ -135,13 +129,14 @@ scenario(
     await awaitSuccessor(nodes);
     await setPaused(primary, false);
     const resumedMs = performance.now();
-    await waitFor('its beacon has stopped', () => performance.now() - Math.max(heardMs, resumedMs) > 10_000);
-    progress(`its beacon ran for ${Math.round(heardMs - resumedMs)} ms after the pause`);
+    await waitFor('its beacon has stopped', () => performance.now() - Math.max(heardMs, resumedMs) > 3000 * SLOWDOWN);
+    const ranMs = Math.round((heardMs - resumedMs) / SLOWDOWN);
+    progress(`its beacon ran for ${ranMs} ms of its own time after the pause`);
     await expectCommits();
     direct.kill();
     progress(`${primary} was ${before === (await bootId(primary)) ? 'not ' : ''}reset`);
     // It has not waited for the end of its lease and the delay that follows it.
-    expect(heardMs - resumedMs).toBeLessThan(2 * DETECTION_MS);
+    expect(ranMs).toBeLessThan(TOLERANCE_MS);
   },
 );
 
@@ -174,7 +169,7 @@ scenario(
   async () => {
     const nodes = await healthyCluster();
     const { primary, other } = nodes;
-    const choose = (kind: string) => `holdfast cluster watchdog ${kind} --timeout 120`;
+    const choose = (kind: string) => `holdfast cluster watchdog ${kind}`;
     await run(other, `${choose('off')}; rmmod i6300esb`);
     await run(primary, 'echo 1 > "$(echo /sys/bus/pci/drivers/i6300ESB*/0000:*)/remove"');
     expect((await tryRun(other, choose('emulated'))).output).toMatch(

@@ -3,6 +3,7 @@
 #
 # Usage: LAB=DIRECTORY guests.sh COMMAND
 #   up PACKAGE [enforcing]      boots fresh guests on which this Debian package is installed, with or without SELinux
+#                               LAB_SLOWDOWN=N makes all their clocks run N times slower, and so their CPUs N times faster
 #   run GUEST                   runs the script on standard input as root, and exits with its status (255: no answer)
 #   client PROGRAM...           runs a program of this host in the network of the guests
 #   power GUEST on|off|reboot|pause|resume|status
@@ -18,6 +19,7 @@ KERNEL_OPTIONS='console=ttyS0 loglevel=5 net.ifnames=0 mitigations=off nokaslr n
   tsc=reliable no_timer_check cryptomgr.notests init_on_alloc=0 apparmor=0 panic=1 nosoftlockup'
 WITHOUT_SELINUX='lsm=landlock,lockdown,yama,bpf audit=0'
 WITH_SELINUX='security=selinux enforcing=1'
+FAKETIME_LIBRARY=/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1
 
 in_network() { nsenter -t "$(cat "$RUN/network.pid")" -n "$@"; }
 
@@ -49,20 +51,26 @@ PYTHON
 
 # Usage: boot GUEST [QEMU_ARGUMENT...]
 boot() {
-  local name=$1 network interfaces=()
+  local name=$1 network interfaces=() launcher=() clock=() factor since
   shift
+  if [ -e "$RUN/slowdown" ]; then
+    read -r factor since < "$RUN/slowdown"
+    # The timers, the watchdog and the calibration of the TSC all follow the clock of QEMU's process.
+    launcher=(env "LD_PRELOAD=$FAKETIME_LIBRARY" "FAKETIME=+0 x$(awk "BEGIN {print 1 / $factor}")")
+    clock=(-rtc "base=$(date -ud "@$((since + (EPOCHSECONDS - since) / factor))" +%FT%T),clock=vm")
+  fi
   for network in 0 1 2; do
     interfaces+=(-netdev "tap,id=n$network,ifname=$name-$network,script=no,downscript=no"
       -device "virtio-net-pci,netdev=n$network,mac=52:54:00:77:0$network:0${name#node},romfile=")
   done
-  in_network qemu-system-x86_64 -name "$name" -accel tcg -machine pc -cpu qemu64,+rdrand -smp 1 -m 1024 \
+  in_network "${launcher[@]}" qemu-system-x86_64 -name "$name" -accel tcg -machine pc -cpu qemu64,+rdrand -smp 1 -m 1024 \
     -nodefaults -display none -daemonize -pidfile "$RUN/$name.pid" -qmp "unix:$RUN/$name.qmp,server=on,wait=off" \
     -chardev "file,id=console,path=$RUN/$name.console,append=on" -serial chardev:console \
     -kernel "$LAB/vmlinux" -initrd "$LAB/initrd" -append "guest=$name $(< "$RUN/kernel.options")" \
     -drive "file=$RUN/$name.qcow2,if=virtio,cache=unsafe" -drive "file=$RUN/$name.raw,format=raw,if=virtio,cache=unsafe" \
     -drive "file=$RUN/shared1.raw,format=raw,if=virtio,cache=unsafe,file.locking=off" \
     -drive "file=$RUN/shared2.raw,format=raw,if=virtio,cache=unsafe,file.locking=off" \
-    "${interfaces[@]}" -device i6300esb -action watchdog=reset "$@"
+    "${interfaces[@]}" -device i6300esb -action watchdog=reset "${clock[@]}" "$@"
 }
 
 # Creates a network namespace without a route to the outside. It lasts as long as the power controller runs in it.
@@ -121,6 +129,7 @@ up() {
   [ -e "$disk" ] || create_disk "$1" "$disk"
   [ "${2:-}" != enforcing ] || security=$WITH_SELINUX
   echo "${KERNEL_OPTIONS//$'\n'/} $security" > "$RUN/kernel.options"
+  [ -z "${LAB_SLOWDOWN:-}" ] || echo "$LAB_SLOWDOWN $EPOCHSECONDS" > "$RUN/slowdown"
   truncate -s 1G "$RUN/shared1.raw" "$RUN/shared2.raw"
   create_network
   for name in "${GUESTS[@]}"; do

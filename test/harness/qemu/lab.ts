@@ -31,6 +31,7 @@ const PROGRAMS = [
   'socat',
   'mariadb',
   'psql',
+  'faketime',
 ];
 /** Long enough to build the image and all snapshots that a scenario starts from. */
 const SCENARIO_TIMEOUT_MS = scaled(45 * 60_000);
@@ -79,9 +80,12 @@ export function bootedGuests(): Promise<void> {
   return snapshot('booted', freshGuests);
 }
 
-/** Boots such guests anew. Guests from a snapshot would first have to translate all their code again. */
-export async function freshGuests(): Promise<void> {
-  await control(['up', packageUnderTest().path]);
+/**
+ * Boots such guests anew. Guests from a snapshot would first have to translate all their code again.
+ * @param slowdown how many times slower than real time their clocks run
+ */
+export async function freshGuests(slowdown?: number): Promise<void> {
+  await control(['up', packageUnderTest().path], { LAB_SLOWDOWN: `${slowdown ?? ''}` });
   await Promise.all(GUESTS.map(waitForBoot));
 }
 
@@ -210,8 +214,8 @@ function missingRequirement(): string | undefined {
   return missing.length > 0 ? `the kernel tests need ${missing.join(', ')}` : undefined;
 }
 
-async function control(args: readonly string[]): Promise<void> {
-  const { code, output } = await guestsScript(args, '');
+async function control(args: readonly string[], env?: Record<string, string>): Promise<void> {
+  const { code, output } = await guestsScript(args, '', env);
   if (code !== 0) throw new Error(`guests.sh ${args.join(' ')} exited with ${code}: ${output}`);
 }
 
