@@ -72,10 +72,10 @@ export async function allGroups(context: ServerContext): Promise<Identity> {
   return known === undefined ? {} : { groups: known.groups };
 }
 
-/** Returns a program's last line of output, skipping the indented hints below it. */
+/** Returns a program's last line of output, skipping the indented hints and libpq's remark below it. */
 export function lastLine(result: Pick<CommandResult, 'stdout' | 'stderr'>): string {
   const lines = (result.stderr.trim() || result.stdout.trim()).split('\n');
-  return lines.findLast((line) => !/^\s/.test(line)) ?? '';
+  return lines.findLast((line) => !/^(\s|password retrieved from file)/.test(line)) ?? '';
 }
 
 /**
