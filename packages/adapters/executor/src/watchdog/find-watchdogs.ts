@@ -70,7 +70,8 @@ function problemOf(driver: WatchdogDriver, isGuest: boolean, isNamed: boolean): 
 
 /** Some distributions keep udev from loading watchdog drivers, and none loads softdog. */
 function unloadedDrivers(root: string): Pick<WatchdogDevice, 'driver' | 'problem'>[] {
-  const aliases = () => globSync(join(root, 'sys/bus/pci/devices/*/modalias'));
+  // The entries are symbolic links, into which a pattern does not descend.
+  const aliases = () => globSync(join(root, 'sys/bus/pci/devices/*')).map((each) => join(each, 'modalias'));
   const hasDevice = {
     i6300esb: () => aliases().some((file) => readFileSync(file, 'utf8').startsWith(I6300ESB)),
     wdat_wdt: () => existsSync(join(root, 'sys/bus/platform/devices/wdat_wdt')),

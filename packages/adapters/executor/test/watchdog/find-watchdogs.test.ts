@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { release, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { LogRecord } from '@holdfast/ports';
@@ -25,6 +25,13 @@ function addDevice(index: number, identity: string, more: Record<string, string>
   put(`${below}/dev/watchdog${index}`);
   for (const [name, text] of Object.entries({ identity, timeout: '10', options: '0x8180', ...more }))
     put(`${below}/sys/class/watchdog/watchdog${index}/${name}`, `${text}\n`);
+}
+
+/** As in sysfs, the bus has only a link to the device. */
+function addPciDevice(): void {
+  put('sys/devices/0000:00:04.0/modalias', 'pci:v00008086d000025ABsv00001AF4sd00001100bc08sc80i00\n');
+  mkdirSync(join(root, 'sys/bus/pci/devices'), { recursive: true });
+  symlinkSync('../../../devices/0000:00:04.0', join(root, 'sys/bus/pci/devices/0000:00:04.0'));
 }
 
 function watchdog(isGuest: boolean, device?: string): LinuxWatchdog {
@@ -103,7 +110,7 @@ test("another program's device is in use, and a container has none of its host's
 test('a driver is loaded only if the host has its device, and only when it is armed', async () => {
   for (const name of ['i6300esb.ko', 'wdat_wdt.ko', 'softdog.ko.xz'])
     put(`lib/modules/${release()}/kernel/drivers/watchdog/${name}`);
-  put('sys/bus/pci/devices/0000:00:04.0/modalias', 'pci:v00008086d000025ABsv00001AF4sd00001100bc08sc80i00\n');
+  addPciDevice();
   addDevice(0, 'i6300ESB timer', {}, 'i6300esb');
   put('modprobe', `#!/bin/sh\ncp -r ${root}/$1/. ${root}`);
   const found = watchdog(true);
@@ -115,7 +122,7 @@ test('a driver is loaded only if the host has its device, and only when it is ar
 });
 
 test('a device whose driver the kernel lacks is named as such', async () => {
-  put('sys/bus/pci/devices/0000:00:04.0/modalias', 'pci:v00008086d000025ABsv00001AF4sd00001100bc08sc80i00\n');
+  addPciDevice();
   expect(await watchdog(true).arm(5000, 'softdog')).toBeUndefined();
   expect(log.map(({ message }) => message)).toEqual([
     'the driver i6300esb (emulated) is not installed, although the host has its device',
