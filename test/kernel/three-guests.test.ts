@@ -129,7 +129,10 @@ scenario(
     await awaitSuccessor(nodes);
     await setPaused(primary, false);
     const resumedMs = performance.now();
-    await waitFor('its beacon has stopped', () => performance.now() - Math.max(heardMs, resumedMs) > 3000 * SLOWDOWN);
+    await waitFor(
+      'its beacon has stopped',
+      () => performance.now() - Math.max(heardMs, resumedMs) > 3000 * SLOWDOWN,
+    );
     const ranMs = Math.round((heardMs - resumedMs) / SLOWDOWN);
     progress(`its beacon ran for ${ranMs} ms of its own time after the pause`);
     await expectCommits();

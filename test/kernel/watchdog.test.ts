@@ -1,7 +1,18 @@
 // @module-tag kernel
 
 import { expect } from 'vitest';
-import { bootId, GUESTS, guests, run, scenario, snapshot, tryRun, waitFor } from '../harness/qemu/lab.ts';
+import {
+  bootedGuests,
+  bootId,
+  GUESTS,
+  guests,
+  run,
+  scenario,
+  snapshot,
+  tryRun,
+  waitFor,
+} from '../harness/qemu/lab.ts';
+import { pause } from '../harness/timing.ts';
 import { BEACON, installBeacon, watchBeacon } from './beacon.ts';
 import { joinCluster, loadConfiguration, startDaemon, unfencedCluster, waitForStart } from './cluster.ts';
 
@@ -40,4 +51,24 @@ scenario('the watchdog resets a partitioned node before its resource starts else
   const journal = 'journalctl -b -u holdfastd -o cat';
   const logs = await Promise.all([run('node1', journal), run('node3', journal)]);
   expect(logs.join()).toContain('node2 has stopped its resources, or its watchdog has reset it');
+});
+
+/** The driver's default. */
+const DEVICE_TIMEOUT_MS = 30_000;
+
+/* A snapshot is restored as the incoming half of a migration, in a new process of QEMU. */
+scenario('an emulated watchdog stands still during a snapshot or migration, and stays armed', async () => {
+  const feed = async () => {
+    await bootedGuests();
+    const feeder = 'until [ -e /run/starve ]; do echo; sleep 1; done; exec sleep infinity';
+    await run('node1', `setsid sh -c '${feeder}' > /dev/watchdog 2> /dev/null < /dev/null &`);
+  };
+  await snapshot('fed', feed);
+  const before = await waitFor('node1 answers', () => bootId('node1'));
+  await guests.close();
+  await pause(DEVICE_TIMEOUT_MS + 5000);
+  await snapshot('fed', feed);
+  expect(await waitFor('node1 answers', () => bootId('node1'))).toBe(before);
+  await run('node1', 'touch /run/starve');
+  await waitFor('node1 has booted again', async () => ![undefined, before].includes(await bootId('node1')));
 });
