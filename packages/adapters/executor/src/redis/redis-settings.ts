@@ -36,6 +36,6 @@ async function readSettings(path: string, depth: number): Promise<[string, strin
 async function includedFiles(pattern: string): Promise<string[]> {
   if (!/[*?[]/.test(pattern)) return [pattern];
   const files: string[] = [];
-  for await (const file of glob(pattern)) files.push(file);
+  for await (const file of glob(pattern, { followSymlinks: true })) files.push(file);
   return files.sort();
 }

@@ -192,7 +192,7 @@ async function find(roots: readonly string[], isExcluded: Walk['isExcluded']): P
     // A file that is named in full is compared, whatever it is called.
     if (!/[*?]/.test(root)) await collect(root, walk, 0);
     else
-      for (const path of (await Array.fromAsync(glob(root))).sort()) {
+      for (const path of (await Array.fromAsync(glob(root, { followSymlinks: true }))).sort()) {
         const matched = path.slice(root.lastIndexOf('/', root.search(/[*?]/)));
         if (!matched.split('/').some((name) => LITTER.test(name))) await collect(path, walk, 0);
       }

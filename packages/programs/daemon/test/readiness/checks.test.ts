@@ -331,6 +331,15 @@ describe('equal files', () => {
     expect(await compare(at('app/b.bak'), () => write('app/b.bak'))).toMatchObject({ state: 'unready' });
   });
 
+  test('are found through a link that a pattern matches', async () => {
+    write('sites/plain/a.conf');
+    write('deployed/a.conf');
+    symlinkSync(at('deployed'), at('sites/current'));
+    expect(await compare(at('sites/*/*.conf'), () => write('deployed/b.conf'))).toMatchObject({
+      state: 'unready',
+    });
+  });
+
   test('are chosen and left out by patterns', async () => {
     write('site/a.conf');
     expect(await compare(at('site/*.conf'), () => write('site/a.log'))).toBeUndefined();

@@ -51,7 +51,9 @@ export class ImportKeepalived extends ImportCommand {
 
 /** Returns the files that an `include` pattern matches, relative to the including file. */
 function included(pattern: string, from: string): ForeignFile[] {
-  const paths = globSync(resolve(dirname(from), pattern)).filter((path) => statSync(path).isFile());
+  const paths = globSync(resolve(dirname(from), pattern), { followSymlinks: true }).filter((path) =>
+    statSync(path).isFile(),
+  );
   return paths.sort().map(readFile);
 }
 
