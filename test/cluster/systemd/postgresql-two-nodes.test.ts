@@ -148,8 +148,8 @@ describe.skipIf(reason)('the db commands on two nodes', { timeout: 600_000 }, ()
 
   test('a gap in the archive is closed by a backup outside the schedule', async () => {
     await holdfast('db backup small --schedule "0 0 29 2 *"');
-    const path = '/var/lib/postgresql/*/small/pg_wal';
-    await reader.onAll(`cd ${path} && date +%s000 > holdfast-archive-gap`);
+    const path = `${/pgdata="?([^\s"]+)/.exec(await holdfast('configure show small'))?.[1]}/pg_wal`;
+    await reader.onAll(`cd ${path} && date +%s%3N > holdfast-archive-gap`);
     for (const each of cluster.machines)
       await until(
         `${each.name} has learnt of a later backup`,
