@@ -81,7 +81,7 @@ export function bootedGuests(): Promise<void> {
 }
 
 /**
- * Boots such guests anew. Guests from a snapshot would first have to translate all their code again.
+ * Boots such guests from their disks. Guests from a snapshot would first have to translate all their code again.
  * @param slowdown how many times slower than real time their clocks run
  */
 export async function freshGuests(slowdown?: number): Promise<void> {

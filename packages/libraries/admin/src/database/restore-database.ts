@@ -145,7 +145,7 @@ export async function finishRestore(procedure: DatabaseProcedure): Promise<Datab
   return state;
 }
 
-/** With `synchronous=strict`, the commits of a restore on the only remaining node would wait for good. */
+/** With `synchronous=strict`, the commits of a restore on the only remaining node would wait indefinitely. */
 function isAlone({ nodes }: Pick<DatabaseState, 'nodes'>): boolean {
   return nodes.length === 1;
 }
