@@ -1,5 +1,8 @@
+import { execFile } from 'node:child_process';
 import { readdir, readFile, readlink, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { WATCHDOG_PROBLEMS } from '@holdfast/protocol';
 import { type WatchdogDirectories, watchdogDriver } from '../watchdog/watchdog-driver.ts';
 
@@ -7,6 +10,13 @@ import { type WatchdogDirectories, watchdogDriver } from '../watchdog/watchdog-d
 export interface SbdDirectories extends WatchdogDirectories {
   /** @default /proc */
   readonly procDirectory?: string;
+}
+
+export interface SbdCheckOptions extends SbdDirectories {
+  /** How many of the disks sbd must read. @default all */
+  readonly needs?: 'all' | 'half';
+  /** The name to which the cluster addresses this host's pills. @default any slot counts */
+  readonly slotName?: string | undefined;
 }
 
 /** A process of sbd: its directory in /proc, and the title with which it has replaced its command line. */
@@ -18,18 +28,20 @@ interface SbdProcess {
 /** The title of the main process, which feeds the watchdog. */
 const INQUISITOR = 'sbd: inquisitor';
 /** The title of a process that reads this host's slot on one disk. */
-const WATCHER = /^sbd: watcher: (\S+) - slot/;
+const WATCHER = /^sbd: watcher: (\S+) - slot: (\d+)/;
+const LIST_TIMEOUT_MS = 4000;
+
+/** The name in each watcher's slot. It does not change while the process lives, so a disk is read only once. */
+const slotNames = new Map<string, Promise<string | undefined>>();
 
 /**
  * Returns why this host might not be reset by a poison pill, or undefined if it would be. `fence_sbd` checks only the
  * disks, and reports success even if no sbd reads them. Never rejects.
  * @param devices the `devices` parameter of `fence_sbd`: paths separated by commas
- * @param needs how many of them sbd must read
  */
 export async function localSbdProblem(
   devices: string,
-  directories: SbdDirectories = {},
-  needs: 'all' | 'half' = 'all',
+  { needs = 'all', slotName, ...directories }: SbdCheckOptions = {},
 ): Promise<string | undefined> {
   const processes = await sbdProcesses(directories.procDirectory ?? '/proc');
   const main = processes.filter(({ title }) => title.startsWith(INQUISITOR));
@@ -39,14 +51,43 @@ export async function localSbdProblem(
   if (watchdog === undefined) return 'sbd has no watchdog on this node';
   const { name, problem } = watchdogDriver(watchdog, directories);
   if (problem !== undefined) return `sbd cannot rely on ${watchdog}: ${name} ${WATCHDOG_PROBLEMS[problem]}`;
-  const disks = processes.flatMap(({ title }) => WATCHER.exec(title)?.[1] ?? []);
-  const watched = await Promise.all(disks.map(resolvePath));
   const wanted = devices.split(/[\s,]+/).filter((each) => each !== '');
-  const paths = await Promise.all(wanted.map(resolvePath));
-  const unwatched = wanted.filter((_, at) => !watched.includes(paths[at] ?? ''));
+  const found = await Promise.all(wanted.map((disk) => diskProblem(disk, processes, slotName)));
+  const problems = found.filter((each) => each !== undefined);
   // A pill is written to a majority of the disks, so any half of them has it.
   const tolerated = needs === 'half' ? wanted.length / 2 : 0;
-  return unwatched.length > tolerated ? `sbd does not watch ${unwatched[0]} on this node` : undefined;
+  return problems.length > tolerated ? problems[0] : undefined;
+}
+
+async function diskProblem(
+  disk: string,
+  processes: readonly SbdProcess[],
+  slotName: string | undefined,
+): Promise<string | undefined> {
+  const path = await resolvePath(disk);
+  for (const watcher of processes) {
+    const [, watched, slot = ''] = WATCHER.exec(watcher.title) ?? [];
+    if (watched === undefined || (await resolvePath(watched)) !== path) continue;
+    if (slotName === undefined) return undefined;
+    const name = await nameInSlot(watcher, watched, slot);
+    if (name === undefined) return `the slots of ${disk} cannot be read on this node`;
+    // A renamed host leaves its old slot behind, in which a pill is delivered and never read.
+    if (name.toLowerCase() === slotName.toLowerCase()) return undefined;
+    return `sbd reads the slot ${name} on this node, but its poison pill goes to ${slotName}`;
+  }
+  return `sbd does not watch ${disk} on this node`;
+}
+
+/** Returns undefined if the disk does not answer. No further reader is started while one hangs on it. */
+function nameInSlot({ directory }: SbdProcess, disk: string, slot: string): Promise<string | undefined> {
+  const key = `${directory} ${disk} ${slot}`;
+  const reading = slotNames.getOrInsertComputed(key, async () => {
+    const { stdout } = await promisify(execFile)('sbd', ['-d', disk, 'list']).catch(() => ({ stdout: '' }));
+    const name = new RegExp(`^${slot}\\t([^\\t]+)`, 'm').exec(stdout)?.[1];
+    if (name === undefined) slotNames.delete(key);
+    return name;
+  });
+  return Promise.race([reading, sleep(LIST_TIMEOUT_MS, undefined, { ref: false })]);
 }
 
 async function sbdProcesses(procDirectory: string): Promise<SbdProcess[]> {

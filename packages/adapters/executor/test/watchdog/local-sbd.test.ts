@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { localSbdProblem } from '../../src/fencing/local-sbd.ts';
 
 let root = '';
@@ -20,9 +20,9 @@ function addProcess(pid: number, name: string, title: string, openFile = '/dev/n
   symlinkSync(openFile, join(directory, 'fd/3'));
 }
 
-function problem(devices = ''): Promise<string | undefined> {
+function problem(devices = '', slotName?: string): Promise<string | undefined> {
   const procDirectory = join(root, 'proc');
-  return localSbdProblem(devices, { procDirectory, sysDirectory: root, moduleDirectory: root });
+  return localSbdProblem(devices, { procDirectory, sysDirectory: root, moduleDirectory: root, slotName });
 }
 
 test('neither a command of sbd nor another program with its title counts as sbd', async () => {
@@ -53,4 +53,17 @@ test('sbd must watch every disk of the fence device, under any name', async () =
   addProcess(2, 'sbd', `sbd: watcher: ${disk} - slot: 0 - uuid: 1234`);
   expect(await problem(link)).toBeUndefined();
   expect(await problem(`${link}, ${other}`)).toBe(`sbd does not watch ${other} on this node`);
+});
+
+test('sbd must read the slot to which the pills go, which a renamed host does not', async () => {
+  vi.stubEnv('PATH', root);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  addProcess(1, 'sbd', 'sbd: inquisitor', '/dev/watchdog');
+  addProcess(2, 'sbd', 'sbd: watcher: /dev/sdb - slot: 1 - uuid: 1234');
+  expect(await problem('/dev/sdb', 'new')).toBe('the slots of /dev/sdb cannot be read on this node');
+  const list = '#!/bin/sh\nprintf "0\\told\\tclear\\t\\n1\\tnew\\tclear\\t\\n"\n';
+  writeFileSync(join(root, 'sbd'), list, { mode: 0o755 });
+  expect(await problem('/dev/sdb', 'old')).toMatch(/reads the slot new .* goes to old$/);
+  rmSync(join(root, 'sbd'));
+  expect(await problem('/dev/sdb', 'NEW')).toBeUndefined();
 });

@@ -177,7 +177,12 @@ export class Observers {
       [READINESS, this.readiness],
       [
         READINESS,
-        new SbdWatcher({ seen, featureLevel: () => core.inspect().featureLevel, onError: onReadinessError }),
+        new SbdWatcher({
+          seen,
+          logger: options.logger,
+          featureLevel: () => core.inspect().featureLevel,
+          onError: onReadinessError,
+        }),
       ],
       ['the check of the certificate', certificateWatcher(options)],
       ['gossip', options.faults],

@@ -1,17 +1,26 @@
 import { localSbdProblem } from '@holdfast/executor';
-import { deviceOn, fenceDevices, isMeantFor } from '@holdfast/fencing';
+import { deviceOn, fenceDevices, isMeantFor, targetName } from '@holdfast/fencing';
 import { type Configuration, FENCE_SBD, SBD_ATTRIBUTE, SBD_RECORD_LEVEL } from '@holdfast/model';
+import type { Logger } from '@holdfast/ports';
 import type { DaemonView, StatusReport } from '@holdfast/protocol';
 import type { Observer } from '../lifecycle/observer.ts';
 
 const CHECK_MS = 5000;
 
+/** Where a device writes this node's pill. */
+interface Mailbox {
+  /** The parameter `devices`. */
+  readonly disks: string;
+  readonly slotName: string;
+}
+
 export interface SbdWatcherOptions {
   readonly seen: Pick<DaemonView, 'self' | 'configuration' | 'attributesOf' | 'request'>;
+  readonly logger: Logger;
   readonly featureLevel: () => number;
   readonly onError: (error: unknown) => void;
-  /** Returns why a poison pill on these disks would not reset this host. @default examines the processes */
-  readonly problemWith?: (disks: string) => Promise<string | undefined>;
+  /** Returns why a poison pill there would not reset this host. @default examines the processes */
+  readonly problemWith?: (mailbox: Mailbox) => Promise<string | undefined>;
 }
 
 /**
@@ -24,7 +33,7 @@ export class SbdWatcher implements Observer {
   #runsResources = false;
   #isChecking = false;
   #devices:
-    | { readonly from: Configuration['resources']; readonly disks: readonly string[] | undefined }
+    | { readonly from: Configuration['resources']; readonly mailboxes: readonly Mailbox[] | undefined }
     | undefined;
 
   constructor(options: SbdWatcherOptions) {
@@ -51,41 +60,49 @@ export class SbdWatcher implements Observer {
   #check(): void {
     const { featureLevel, onError } = this.#options;
     if (this.#isChecking || !this.#runsResources) return;
-    const disks = this.#disks();
-    if (disks === undefined || featureLevel() < SBD_RECORD_LEVEL) return;
+    const mailboxes = this.#mailboxes();
+    if (mailboxes === undefined || featureLevel() < SBD_RECORD_LEVEL) return;
     this.#isChecking = true;
-    void this.#publish(disks)
+    void this.#publish(mailboxes)
       .catch(onError)
       .finally(() => {
         this.#isChecking = false;
       });
   }
 
-  async #publish(disks: readonly string[]): Promise<void> {
-    const { seen, problemWith = (each: string) => localSbdProblem(each, {}, 'half') } = this.#options;
-    const problems = await Promise.all(disks.map((each) => problemWith(each)));
-    const value = disks.length === 0 ? 'unused' : String(problems.every((problem) => problem === undefined));
+  async #publish(mailboxes: readonly Mailbox[]): Promise<void> {
+    const { seen, logger, problemWith = localProblem } = this.#options;
+    const problems = await Promise.all(mailboxes.map((each) => problemWith(each)));
+    const value =
+      mailboxes.length === 0 ? 'unused' : String(problems.every((problem) => problem === undefined));
     if (seen.attributesOf(seen.self)[SBD_ATTRIBUTE] === value) return;
+    const message = problems.find((each) => each !== undefined);
+    if (message !== undefined) logger.log({ level: 'warn', event: 'sbd-unusable', message, fields: {} });
     const attribute = { node: seen.self, name: SBD_ATTRIBUTE, value };
     await seen.request({ kind: 'attribute', ...attribute, lifetime: 'reboot', origin: 'holdfastd' });
   }
 
-  /**
-   * Returns the parameter `devices` of each device that can send this node a pill; undefined without any device of SBD.
-   */
-  #disks(): readonly string[] | undefined {
+  /** Returns one entry for each device that can send this node a pill; undefined without any device of SBD. */
+  #mailboxes(): readonly Mailbox[] | undefined {
     const { seen } = this.#options;
     const { configuration } = seen.configuration();
     if (this.#devices?.from !== configuration.resources) {
       const all = fenceDevices(configuration, { members: [seen.self] }).filter(
         ({ agent }) => agent === FENCE_SBD,
       );
-      const disks = all
+      const mailboxes = all
         .map((device) => deviceOn(device, seen.self) ?? device)
         .filter((device) => isMeantFor(device, seen.self))
-        .map(({ parameters }) => parameters.devices ?? '');
-      this.#devices = { from: configuration.resources, disks: all.length > 0 ? disks : undefined };
+        .map((device) => {
+          const { devices = '', plug, port } = device.parameters;
+          return { disks: devices, slotName: targetName(device, plug ?? port ?? seen.self) };
+        });
+      this.#devices = { from: configuration.resources, mailboxes: all.length > 0 ? mailboxes : undefined };
     }
-    return this.#devices.disks;
+    return this.#devices.mailboxes;
   }
+}
+
+function localProblem({ disks, slotName }: Mailbox): Promise<string | undefined> {
+  return localSbdProblem(disks, { needs: 'half', slotName });
 }

@@ -22,6 +22,7 @@ async function published(text: string, featureLevel: number): Promise<string[]> 
   let problem: string | undefined;
   const watcher = new SbdWatcher({
     seen,
+    logger: { log: ({ message }) => expect(message).toBe(problem) },
     featureLevel: () => featureLevel,
     problemWith: async () => problem,
     onError: (error) => values.push(String(error)),
