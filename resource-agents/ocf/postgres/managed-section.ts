@@ -2,6 +2,8 @@ import { lstatSync, readFileSync } from 'node:fs';
 import { AgentError } from '@holdfast/agent-sdk';
 import { replaceFileSync } from '@holdfast/store/files';
 
+const OTHERS = 0o007;
+
 /** The lines that the agent maintains in a file whose other lines belong to the host. */
 export class ManagedSection {
   readonly path: string;
@@ -9,17 +11,27 @@ export class ManagedSection {
   readonly #end: string;
   readonly #place: 'first' | 'last';
   readonly #owner: { readonly uid: number; readonly gid: number };
+  readonly #hasSecret: boolean;
 
-  /** @param place where the section takes precedence over the other lines */
+  /**
+   * @param options.place where the section takes precedence over the other lines
+   * @param options.hasSecret whether the file must be closed to users outside its owner and group
+   */
   constructor(
     path: string,
-    options: { resource: string; place: 'first' | 'last'; owner: { uid: number; gid: number } },
+    options: {
+      resource: string;
+      place: 'first' | 'last';
+      owner: { uid: number; gid: number };
+      hasSecret?: boolean;
+    },
   ) {
     this.path = path;
     this.#begin = `# BEGIN holdfast ${options.resource}: the cluster overwrites this section`;
     this.#end = `# END holdfast ${options.resource}`;
     this.#place = options.place;
     this.#owner = options.owner;
+    this.#hasSecret = options.hasSecret ?? false;
   }
 
   get lines(): string[] {
@@ -33,7 +45,7 @@ export class ManagedSection {
 
   /** Returns true if the section has these lines, and no other line overrides them. */
   has(lines: readonly string[]): boolean {
-    return this.textWith(lines) === this.#read();
+    return this.textWith(lines) === this.#read() && !(this.#hasSecret && lstatSync(this.path).mode & OTHERS);
   }
 
   textWith(lines: readonly string[]): string {
@@ -48,7 +60,10 @@ export class ManagedSection {
   /** Writes the file with these lines in its section. @param path another place for the result */
   write(lines: readonly string[], path = this.path): void {
     const present = lstatSync(this.path, { throwIfNoEntry: false });
-    const options = { mode: (present?.mode ?? 0o600) & 0o777, owner: present ?? this.#owner };
+    const options = {
+      mode: (present?.mode ?? 0o600) & 0o777 & ~(this.#hasSecret ? OTHERS : 0),
+      owner: present ?? this.#owner,
+    };
     replaceFileSync(path, this.textWith(lines), options);
   }
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
-import { resourceIdOf } from '@holdfast/model';
+import { isSecretName, redactValue, resourceIdOf } from '@holdfast/model';
 import { parseSharedSetting, sharedEntriesIn, sharedSettingsIn } from '@holdfast/replication';
 import { admittedAddresses, rememberedPeers } from '../../shared/database/peers.ts';
 import { homeOf } from '../../shared/database/server-programs.ts';
@@ -23,6 +23,8 @@ import { settingsProblem } from './setting-checks.ts';
  */
 
 const LISTEN = "listen_addresses = '*'";
+/** Settings that are about passwords, and hold none. */
+const PASSWORD_OPTION = /^(password_encryption|md5_password_warnings|passwordcheck\.|.*_supports_reload$)/;
 const AGENT_RULE =
   /^(local all ".*" peer|host ((replication|postgres) ".*|all ".*_admin)" \S+ scram-sha-256|host all ".*" all reject)$/;
 const RULE_ERROR = `select line_number || ' ' || coalesce(error, 'invalid rule') from pg_hba_file_rules
@@ -200,8 +202,12 @@ async function sectionsOf(
 ): Promise<Record<'settings' | 'hba' | 'passwords', ManagedSection>> {
   const owner = statSync(context.parameters.pgdata);
   const common = { resource: resourceIdOf(context.instance), owner };
+  // Debian's wrapper of psql reads postgresql.conf as the calling user, so the file is closed only if it must be.
+  const hasSecret = settingsOf(context)
+    .entries()
+    .some(([name, value]) => !PASSWORD_OPTION.test(name) && redactValue(name, value, isSecretName) !== value);
   return {
-    settings: new ManagedSection(mainFile(context), { ...common, place: 'last' }),
+    settings: new ManagedSection(mainFile(context), { ...common, place: 'last', hasSecret }),
     hba: new ManagedSection(hbaFile(context), { ...common, place: 'first' }),
     passwords: await passwordSection(context, owner),
   };

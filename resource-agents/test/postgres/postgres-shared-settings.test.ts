@@ -1,6 +1,6 @@
 // @module-tag system
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replicaReportFromText } from '@holdfast/replication';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -45,6 +45,20 @@ describe.skipIf(isMissing(needs, 'shared settings'))('a shared setting', { timeo
     node.parameters = { ...shared, settings: 'work_mem=16MB; max_connections=50' };
     expect(await node.monitor()).toBe('8');
     expect(report()).toMatchObject({ pendingRestart: ['max_connections=50'], primaryFirst: true });
+  });
+
+  test('closes its file to other users only if it has a secret', async () => {
+    const file = join(node.pgdata, 'postgresql.conf');
+    const modeWith = async (setting: string) => {
+      node.parameters = { ...shared, settings: `max_connections=50; ${setting}` };
+      expect(await node.monitor()).toBe('8');
+      return statSync(file).mode & 0o777;
+    };
+    chmodSync(file, 0o644);
+    expect(await modeWith('password_encryption=scram-sha-256')).toBe(0o644);
+    expect(await modeWith('app.jwt_secret=hunter22')).toBe(0o640);
+    chmodSync(file, 0o644);
+    expect(await modeWith("archive_command='curl -T %p ftp://wal:hunter22@archive/'")).toBe(0o640);
   });
 
   test('is named as pending by the server itself, which must be running', async () => {
