@@ -1,4 +1,5 @@
 import { isIP, SocketAddress } from 'node:net';
+import { parseAddressList } from '@holdfast/model';
 import { attributeOf, ownIds, readScope } from '../../shared/database/cluster-xml.ts';
 import type { Lack } from '../../shared/database/lacks.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -32,7 +33,7 @@ export async function unansweredAddresses(
     }));
 }
 
-/** Returns the parameters `ip` of the resources and groups that must run with the primary. */
+/** Returns the addresses of the resources and groups that must run with the primary. */
 async function addressesOfPrimary(context: Context): Promise<string[]> {
   const colocations = (
     (await readScope(context, 'constraints')).match(/<rsc_colocation [^>]*>/g) ?? []
@@ -52,10 +53,14 @@ async function addressesOfPrimary(context: Context): Promise<string[]> {
     .filter((element) => dependents.includes(attributeOf(element, 'id')));
   const addresses = elements
     .flatMap((element) => element.match(/<nvpair [^>]*>/g) ?? [])
-    .flatMap((tag) =>
-      attributeOf(tag, 'name') === 'ip' ? attributeOf(tag, 'value').replace(/\/.*/, '') : [],
-    )
+    .flatMap((tag) => addressesIn(attributeOf(tag, 'name'), attributeOf(tag, 'value')))
     .filter(isIP)
     .map((address) => new SocketAddress({ address, family: isIP(address) === 4 ? 'ipv4' : 'ipv6' }).address);
   return [...new Set(addresses)];
+}
+
+function addressesIn(parameter: string, value: string): string[] {
+  if (!['ip', 'ipv6addr', 'addresses'].includes(parameter)) return [];
+  const list = parseAddressList(value, undefined);
+  return 'problem' in list ? [] : list.map(({ address }) => address);
 }

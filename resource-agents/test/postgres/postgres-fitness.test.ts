@@ -149,6 +149,18 @@ describe.skipIf(isMissing(needs, 'hosts that differ'))(
       });
     });
 
+    test('replicas that cannot be examined end the promise', async () => {
+      const paths = [n2, n3].map((each) => `${packageOf(each)}/bin/psql`);
+      await without(paths, async () => {
+        const script = `#!/bin/sh\ncase "$*" in *isFirstOfLocale*) exit 3 ;; esac\nexec "$0-away" "$@"\n`;
+        for (const path of paths) writeFileSync(path, script, { mode: 0o755 });
+        await eventually(safe).toEqual(['n2', 'n3']);
+        expect(reportOf(n2)?.obstacles).toMatchObject([
+          { reason: expect.stringContaining('cannot be verified') },
+        ]);
+      });
+    });
+
     test('a replica whose C library has another version comes last', async () => {
       const restartWith = async (symbols: Readonly<Record<string, string>>) => {
         upgrade(n2, symbols);
