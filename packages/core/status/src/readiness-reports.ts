@@ -1,3 +1,4 @@
+import { isFenceAgent, resourceIdOf } from '@holdfast/model';
 import {
   findingsFromText,
   type LostService,
@@ -75,7 +76,22 @@ export function readinessOf(
             : [],
         ),
   );
-  const all = [...unready, ...replicas, ...unread, ...unchecked.filter(isStandby)];
+  const hosts = [...state.members.values()].filter(
+    ({ status, witness }) => status === 'admitted' && !witness,
+  );
+  const unexamined = resources.flatMap((report) =>
+    isMovingClone(report, facts)
+      ? hosts.map(
+          ({ name: node }): Finding => ({
+            resource: report.id,
+            node,
+            state: 'unchecked',
+            reason: 'clones and bundles are not checked',
+          }),
+        )
+      : [],
+  );
+  const all = [...unready, ...replicas, ...unread, ...[...unexamined, ...unchecked].filter(isStandby)];
   const losses = new Map<string, LostService[]>();
   const doubted = new Map(found.flatMap((each) => (each.isLastChoice ? [[each.resource, each]] : [])));
   for (const { resource, node, obstacle } of doubted.values())
@@ -89,6 +105,14 @@ export function readinessOf(
     reports: state.featureLevel < READINESS_LEVEL ? [] : byResource(all),
     warnings: warningsFor(unready),
   };
+}
+
+/** Returns true for a clone or bundle that outlasts the loss of a node only by a start elsewhere. */
+function isMovingClone(report: ResourceReport, facts: StatusView['replica']['facts']): boolean {
+  const { id, agent, nodes, copies = [], parts, unique, managed } = report;
+  const isCloned = parts !== undefined || copies.some((each) => each.id !== resourceIdOf(each.id));
+  if (!isCloned || !managed || isFenceAgent(agent) || facts.promotedRole(id) !== undefined) return false;
+  return unique === true || (nodes.length === 1 && !facts.runsEverywhere(id));
 }
 
 function byResource(findings: readonly Finding[]): ReadinessReport[] {

@@ -23,3 +23,15 @@ test.each(['pgsql', 'pgsqlms', 'mysql', 'mariadb'])(
 test('a promotable clone without data is promised', () => {
   expect(headlineOf(statusWith('Stateful'))).toMatch(/can survive the failure of any 1 of 3 nodes\.$/);
 });
+
+test.each([
+  ['clone web-clone web meta clone-max=1', true],
+  ['clone web-clone web meta clone-max=2 globally-unique=true', true],
+  ['clone web-clone web meta clone-max=2', false],
+  ['clone web-clone web', false],
+])('with "%s", the failover is named as not checked: %s', (clone, isNamed) => {
+  const cluster = new StackCluster('');
+  cluster.forecaster = forecastLoss;
+  cluster.load(`primitive web ocf:test:web op monitor interval=10s\n${clone}`, 10_000);
+  expect(headlineOf(cluster.status()).endsWith(' Not checked on the other nodes: web.')).toBe(isNamed);
+});
