@@ -48,6 +48,7 @@ interface Difference {
 }
 
 const READ_AND_EXECUTE = 0o555;
+const GROUP = 0o070;
 const READ_BY_ALL = 0o004;
 
 const { lenient, list, scalar, text } = codec;
@@ -213,9 +214,14 @@ function accessDifference(mine: Entry, other: Entry, node: string): Difference |
   if (mine.digest === undefined && isBelow(mine.path, ['/etc/systemd/system'])) return undefined;
   const shown = ({ owner, mode }: Entry) => `owner ${owner} and mode ${mode.toString(8)}`;
   const isWithheld = (other.mode & ~mine.mode & READ_AND_EXECUTE) !== 0;
+  const userOf = ({ owner }: Entry) => owner.split(':')[0];
+  // Another group changes nothing if the mode grants the group nothing.
+  const hasOtherReaders =
+    userOf(mine) !== userOf(other) ||
+    (mine.owner !== other.owner && (other.mode & GROUP & READ_AND_EXECUTE) !== 0);
   return {
     reason: `${mine.path} has ${shown(mine)}, but ${shown(other)} on ${node}`,
-    isLack: isWithheld || (mine.owner !== other.owner && (mine.mode & READ_BY_ALL) === 0),
+    isLack: isWithheld || (hasOtherReaders && (mine.mode & READ_BY_ALL) === 0),
   };
 }
 

@@ -1,4 +1,13 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { readUnits, type UnitProperties } from '@holdfast/executor';
@@ -361,6 +370,16 @@ describe('equal files', () => {
     write('keys/pin');
     chmodSync(at(name), here);
     expect(await compare(at('keys'), () => chmodSync(at(name), there))).toMatchObject({ state });
+  });
+
+  test.runIf(process.getuid?.() === 0).each([
+    [0o600, 'ahead'],
+    [0o640, 'unready'],
+  ])('a file of mode %i with another group there is %s', async (mode, state) => {
+    write('keys/pin');
+    chmodSync(at('keys/pin'), mode);
+    chownSync(at('keys/pin'), 0, 0);
+    expect(await compare(at('keys'), () => chownSync(at('keys/pin'), 0, 1))).toMatchObject({ state });
   });
 
   test('are the evidence for a configuration that has no test', async () => {
