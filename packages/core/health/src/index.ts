@@ -25,7 +25,7 @@ export {
   warningProblem,
 } from './problem.ts';
 export * from './resource-health.ts';
-export { afterFailedStarts, resourceProblems } from './resource-problems.ts';
+export { afterFailedStarts, isPausedDevice, resourceProblems } from './resource-problems.ts';
 export { runbookOf } from './runbooks.ts';
 export { isSettled, type SettledScope, whyUnsettled } from './settled.ts';
 export { ticketStateText } from './ticket-text.ts';

@@ -40,6 +40,11 @@ export function resourceProblems(status: StatusReport): Problem[] {
   ];
 }
 
+/** Returns true for a fence device that only maintenance keeps from being started. It can fence all the same. */
+export function isPausedDevice({ agent, role, maintenance, disabled, failed }: ResourceReport): boolean {
+  return isFenceAgent(agent) && role === 'Stopped' && maintenance === true && !disabled && !failed;
+}
+
 function currentProblems(
   health: ResourceHealth,
   failures: readonly FailureReport[],
@@ -51,7 +56,7 @@ function currentProblems(
   const instances =
     service === 'off' ? [] : missing.map((each) => ({ ...missingInstance(id, each, failures), ...since }));
   const predicate = predicateOf(health, failures);
-  if (predicate === undefined) return instances;
+  if (predicate === undefined || (isPausedDevice(report) && failures.length === 0)) return instances;
   if (report.awaitsResource !== undefined) {
     const cause = `it depends on ${report.awaitsResource}, which is disabled`;
     const remedy = command('resource', 'start', report.awaitsResource);

@@ -146,3 +146,16 @@ test.each([false, true])(
     expect(mayRunOn('web').filter((node) => node !== 'n1')).toEqual([]);
   },
 );
+
+test('a fence device is no problem after its daemon has restarted in maintenance', () => {
+  const world = clusterWith(3, POWER, serviceOn('db', 'n3'));
+  configure(world, 'property maintenance-mode=true');
+  world.run(2000);
+  const device = () => statusOf(world).resources.find(({ agent }) => agent.startsWith('stonith:'));
+  const [host = ''] = device()?.nodes ?? [];
+  world.kill(host, false);
+  world.boot(host);
+  world.run(20_000);
+  expect(device()?.role).toBe('Stopped');
+  expect(problemsOf(statusOf(world)).map(({ code }) => code)).toEqual(['CLUSTER_MAINTENANCE']);
+});

@@ -1,5 +1,5 @@
 import type { NodeReport, ResourceReport, StatusReport } from '@holdfast/client';
-import { assess } from '@holdfast/health';
+import { assess, isPausedDevice } from '@holdfast/health';
 import { isFenceAgent } from '@holdfast/model';
 import { type CheckInput, type Finding, finding, good } from './finding.ts';
 import { unarmedNodes } from './watchdog-fencing.ts';
@@ -9,7 +9,9 @@ export function checkFencing({ status, hasWatchdogTimeout }: CheckInput): Findin
   const devices = status.resources.filter(({ agent }) => isFenceAgent(agent));
   if (!status.fencing.configured) return checkWithoutDevices(status, devices, hasWatchdogTimeout);
   // The status takes a stopped device lightly, because its target may be the only node that is left.
+  const hasFailed = ({ id }: ResourceReport) => status.failures.some(({ resource }) => resource === id);
   const broken = devices
+    .filter((each) => !isPausedDevice(each) || hasFailed(each))
     .filter(({ role }) => role !== 'Started' && role !== 'Unknown')
     .map(({ id, reason }) =>
       finding(
