@@ -113,7 +113,7 @@ export const PARAMETERS = {
     text: 'Health check type',
     longText:
       'tcp: open a connection. http, https: request a path. dns: query a name. command: run a command, which ' +
-      'must exit with code 0. none: treat all servers as healthy. Default: tcp, or none if protocol is udp.',
+      'must exit with code 0. none: treat all servers as healthy. Default: tcp. It is required if protocol is udp.',
     reloadable: true,
   }),
   check_ask: parameter.string({

@@ -14,6 +14,7 @@ export function readSettings(
   const texts: Readonly<Record<string, unknown>> = parameters;
   const refusal = fatalPoolProblem((name) => (texts[name] === undefined ? undefined : String(texts[name])));
   if (refusal !== undefined) throw new NotConfiguredError(refusal);
+  // A stored configuration may have a UDP pool without a check.
   const check = parameters.check ?? (protocol === 'udp' ? 'none' : 'tcp');
   return {
     pool,

@@ -159,6 +159,9 @@ function healthCheckProblem(parameter: PoolParameter): string | undefined {
   const [check = '', checkRequest = '/', statuses = '200'] = ['check', 'check_ask', 'check_status'].map(
     parameter,
   );
+  // No check suits every UDP service, and without one a dead server counts as healthy.
+  if (check === '' && parameter('protocol') === 'udp')
+    return 'protocol=udp requires the parameter check: use dns, command or tcp, or none to treat every server as healthy';
   if (check === 'command' && checkRequest === '/')
     return 'check=command requires a command in the parameter check_ask';
   if (check === 'dns' && checkRequest.startsWith('/'))

@@ -135,6 +135,7 @@ describe('a server pool', () => {
     'ip',
     'port',
     'servers',
+    'protocol',
     'backend',
     'method',
     'check',
@@ -168,6 +169,7 @@ describe('a server pool', () => {
     ['check_status=299-200', 'is not a list of HTTP status codes (such as 200-299 401)'],
     ['check=command', 'check_ask'],
     ['check=dns', 'check_ask'],
+    ['protocol=udp', 'requires the parameter check'],
     ['fall=1.5', 'not an integer'],
     ['sticky=0.5h', 'is treated as 0; use an integer with a unit, such as 500ms or 30min'],
   ])('with %s is rejected before it can disrupt the running pool', (params, text) => {
