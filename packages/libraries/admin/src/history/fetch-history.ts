@@ -1,4 +1,4 @@
-import type { ControlClient, HistoryEvent, HistoryReport } from '@holdfast/client';
+import type { ControlClient, HistoryEvent, HistoryReport, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { clusterTimeMs } from '../configuration/timed-edit.ts';
 import { type FetchedIncidents, incidentsWithin, statusOrNone } from './fetch-incidents.ts';
@@ -16,6 +16,8 @@ export interface HistoryFlags extends PeriodFlags {
 /** The entries and incidents in a time range, and how complete the history is. */
 export interface FetchedHistory extends FetchedIncidents {
   readonly stories: readonly Story[];
+  /** If there are no entries: the names asked for that no present resource or node has. */
+  readonly unknownNames?: readonly string[];
 }
 
 /** How much history is fetched on each side of an event, so that its entry is complete. Milliseconds. */
@@ -25,8 +27,9 @@ const CONTEXT_MS = 30 * 60_000;
 export async function fetchHistory(client: ControlClient, flags: HistoryFlags): Promise<FetchedHistory> {
   const nowMs = await clusterTimeMs(client);
   const period = readPeriod(flags, nowMs);
+  const names = flags.resource?.length ? flags.resource : (flags.node ?? []);
   const [{ events, ...coverage }, status, later] = await Promise.all([
-    flags.resource?.length ? eventsAbout(client, period, flags.resource) : client.history(period),
+    names.length > 0 ? eventsAbout(client, period, names) : client.history(period),
     statusOrNone(client),
     // An incident that began in the period may have been resolved after it.
     period.untilMs < nowMs
@@ -42,11 +45,21 @@ export async function fetchHistory(client: ControlClient, flags: HistoryFlags): 
   const incidents = incidentsWithin(period, [...events, ...(later?.events ?? [])], status).filter(
     ({ resources, nodes }) => overlap(subject.resources, resources) && overlap(subject.nodes, nodes),
   );
-  return { ...coverage, ...period, stories, incidents };
+  const unknownNames = status && stories.length === 0 ? namesUnknownTo(status, subject) : [];
+  return { ...coverage, ...period, stories, incidents, ...(unknownNames.length > 0 && { unknownNames }) };
+}
+
+function namesUnknownTo({ resources, nodes }: StatusReport, subject: Subject): string[] {
+  return [
+    ...subject.resources.filter(
+      (name) => !resources.some(({ id, parents }) => [id, ...parents].includes(name)),
+    ),
+    ...subject.nodes.filter((name) => !nodes.some((each) => each.name === name)),
+  ];
 }
 
 /**
- * Returns the events of a period that name some resources, with the events around them and those of incidents. The
+ * Returns the events of a period that have one of the names, with the events around them and those of incidents. The
  * nodes select them before any limit applies, so that a noisy resource does not hide the past of a quiet one.
  */
 async function eventsAbout(

@@ -41,7 +41,10 @@ export function historyLines(history: FetchedHistory, rows: number | undefined, 
     ...coverageLines(history, RANGE_IS_CUT),
   ];
   const foot = incidentLines(history, whole);
-  if (stories.length === 0) return [...head, 'no entries', ...foot];
+  const unknown = history.unknownNames
+    ? `; the cluster now has nothing named ${history.unknownNames.join(', ')}`
+    : '';
+  if (stories.length === 0) return [...head, `no entries${unknown}`, ...foot];
   const all = stories.map((story) => ({ story, lines: storyLines(story, whole) }));
   const availableRows = Math.max(10, (rows ?? Number.POSITIVE_INFINITY) - head.length - foot.length - 2);
   const fits = all.reduce((sum, { lines }) => sum + lines.length, 0) <= availableRows;

@@ -57,6 +57,11 @@ function lost(node: string, atMs: number): HistoryEvent {
   return { id: `n1.1.${atMs}`, from: 'n1', atMs, event: 'member-lost', level: 'warn', message: '', fields };
 }
 
+test('history says that a name is unknown', async () => {
+  expect((await run(History, '--resource wbe --node n1')).out).toMatch(/no entries; .* nothing named wbe\n/);
+  expect((await run(History, '--node n1')).out).toMatch(/no entries\n/);
+});
+
 test('history names the nodes that did not respond and collapses repeated events', async () => {
   const nowMs = Date.now();
   const events = [1, 2, 3].map((hours) => lost('n2', nowMs - hours * 3_600_000));
