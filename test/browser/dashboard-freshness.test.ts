@@ -91,6 +91,21 @@ describe.skipIf(reason)('what the dashboard says is true', () => {
     expect([await standbyClass(second), await standbyClass(first)]).toEqual(['hard', null]);
   });
 
+  it('computes a preview again when the resources have moved', async () => {
+    const { resources } = await status();
+    const active = resources.find(({ id }) => id === 'web')?.nodes[0];
+    const idle = ['n1', 'n2', 'n3'].find((name) => name !== active) ?? '';
+    await show(desktop, `#/node/${idle}`);
+    await desktop.getByRole('heading', { name: idle, exact: true }).waitFor();
+    await button(desktop, 'Standby').click();
+    await button(desktop, `Standby ${idle}`).waitFor();
+    const move = desktop.getByText(new RegExp(`web stops on ${idle}`));
+    expect(await move.count()).toBe(0);
+    await holdfast('resource', 'move', 'web', idle);
+    await move.waitFor();
+    await show(desktop, '#/');
+  });
+
   it('does not predict just after an election that a standby moves nothing', async () => {
     const { leader, term, resources } = await status();
     const active = resources.find(({ id }) => id === 'web')?.nodes[0];

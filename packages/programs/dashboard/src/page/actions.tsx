@@ -71,6 +71,11 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
   useEffect(() => {
     if (isConfirming && !mayConfirm) abandonFor({ kind: 'choosing' });
   }, [isConfirming, mayConfirm]);
+  // A preview holds only for the placement that it was computed from.
+  useEffect(() => {
+    const isPreviewed = step.kind === 'forecasting' || step.kind === 'forecast';
+    if (isPreviewed && !isConfirming) void submit('forecast', step.action);
+  }, [placementOf(view)]);
   const { isReadOnly, freshness } = cluster.state;
   const [database] = knowledge.kind === 'known' ? knowledge.databases : [];
   const { procedure, isHeld } = database ?? {};
@@ -121,6 +126,13 @@ export function Actions({ subject, view, cluster, knowledge }: ActionsProps) {
       </div>
     </>
   );
+}
+
+function placementOf({ members, resources }: ClusterView): string {
+  return JSON.stringify([
+    members.map(({ name, state, standby, maintenance }) => [name, state, standby, maintenance]),
+    resources.map(({ id, copies }) => [id, copies]),
+  ]);
 }
 
 function isRunning(step: Step): boolean {

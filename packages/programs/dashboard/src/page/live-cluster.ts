@@ -73,6 +73,10 @@ export class LiveCluster {
       const pasted = takeSecret(new URL(oldURL).hash);
       if (pasted !== undefined) void this.signIn(pasted);
     });
+    // The draft on the server belongs to the token that has expired, so the page has the only copy.
+    addEventListener('beforeunload', (event) => {
+      if (this.#state.key === undefined && this.edit?.draft !== this.edit?.text) event.preventDefault();
+    });
     const storedKey = sessionStorage.getItem(KEY_NAME);
     const { entrance } = await this.#fetch('GET /api/entrance').then(
       (response) => response.json() as Promise<Pick<LiveState, 'entrance'>>,

@@ -57,7 +57,9 @@ export function useEdit(cluster: LiveCluster, isShown: boolean) {
   const isUnread = !edit && step.kind === 'failed';
 
   useEffect(() => {
-    if (isShown && !isEdited && step.kind !== 'busy') void load(false);
+    // After a reload, only the server knows of a draft, which must keep the page from moving to another node.
+    const isWanted = isShown || (!edit && request.session !== null);
+    if (isWanted && !isEdited && step.kind !== 'busy') void load(false);
   }, [isShown]);
   useEffect(() => {
     const timer = isShown && isUnread ? setTimeout(load, RETRY_MS, false) : undefined;
