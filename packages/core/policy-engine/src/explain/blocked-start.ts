@@ -11,6 +11,8 @@ export function describeBlockedStart(explanation: ResourceExplanation): string |
   if (constraintId !== undefined) return `too few clone instances are running (clone-min, ${constraintId})`;
   const [, needed, task = ''] = UNRUNNABLE.exec(reason) ?? [];
   if (needed === undefined) return undefined;
+  if (/^(stop|demote)/.test(task))
+    return `it must wait for ${needed}, which cannot ${task.startsWith('stop') ? 'stop' : 'be demoted'}`;
   return `it depends on ${needed}, which ${task.startsWith('promote') ? 'is not promoted' : 'is not running'}`;
 }
 
