@@ -29,7 +29,7 @@ export function checkEntity(entity: Entity, report: Report): void {
       return;
     case 'options':
       // Drills and marks are not known options, so their warnings are suppressed. Errors are still reported,
-      // so that this node reaches the same result as nodes of older versions, which know neither.
+      // so that the replay of a stored entry has the result that it had at first.
       checkBlock(
         entity.value,
         entity.value.id ?? 'property',

@@ -10,8 +10,8 @@ import { findLongParameters } from './long-parameters.ts';
 import type { ValueType } from './value-syntax.ts';
 
 /**
- * Runs the checks that are made when a change is proposed, but not when it is applied. Nodes of older versions lack
- * these checks, and the configurations would diverge if one node rejected a change that another accepted.
+ * Runs the checks that are made when a change is proposed, but not when it is applied. Stored entries were accepted
+ * without these checks, and their replay would drop an acknowledged change.
  */
 export function findProposalErrors(entities: readonly Entity[]): Finding[] {
   return [

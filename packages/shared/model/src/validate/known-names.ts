@@ -55,11 +55,11 @@ const COMMON_META: Readonly<Record<string, ValueType>> = {
   is_template: 'boolean',
   /** Holdfast extension: the paths that must have the same content on all nodes. */
   'same-files': 'text',
-  /** Holdfast extension, a boolean. Its type is `text`, because older nodes accept any value. */
+  /** Holdfast extension, a boolean. Its type is `text`, because a stored entry may have any value. */
   'node-local': 'text',
   /** Holdfast extension, a boolean. Its type is `text` for the same reason. */
   'unfenced-promotion': 'text',
-  /** A boolean for groups. Its type is frozen as `text`, because older nodes accept any value. */
+  /** A boolean for groups. Its type is frozen as `text`, because a stored entry may have any value. */
   collocated: 'text',
 };
 
@@ -78,7 +78,7 @@ const CLONE_META: Readonly<Record<string, ValueType>> = {
   'master-node-max': 'integer',
 };
 
-/** Meta attributes added after feature level 2. Older nodes accept any value: see `findProposalErrors`. */
+/** Meta attributes added after feature level 2. A stored entry may have any value: see `findProposalErrors`. */
 export const PROPOSAL_CHECKED_META: Readonly<Record<string, ValueType>> = {
   /** Holdfast extension: how long a preferred node must be healthy before a resource fails back to it. */
   'move-back-after': 'duration',
