@@ -6,9 +6,11 @@ import {
   type ResourceHistory,
 } from '@holdfast/model';
 import {
+  type CopyReport,
   lacksMajority,
   type NodeReport,
   type PreviewAnswer,
+  type ResourceReport,
   type StateAnswer,
   type StatusReport,
   withBundlesSplit,
@@ -32,7 +34,8 @@ export async function currentState(
     const response = await (timeoutMs === undefined
       ? cluster.request({ kind: 'preview' })
       : responseWithin(cluster, { kind: 'preview' }, timeoutMs));
-    if (response?.ok) return { information: (response.value as PreviewAnswer).now, isCurrent: true };
+    if (response?.ok)
+      return { information: withUnreported(response.value as PreviewAnswer, status), isCurrent: true };
     if (response && !isLeaderless(response.error)) throw failure(response.error);
   }
   // The last report of a leader may list nodes as online that this node can no longer reach.
@@ -40,6 +43,27 @@ export async function currentState(
   const isOnline = ({ name, state }: NodeReport) =>
     reachable.has(name) && (state === 'online' || state === 'pending');
   return { information: lastKnown(cluster, status, isOnline), isCurrent: false };
+}
+
+/**
+ * Returns the leader's view. A node that has not reported to it yet, as after an election, has no history there. It gets
+ * the instances that may run on it, because a resource that is shown as stopped invites a start by hand.
+ */
+export function withUnreported(
+  { now, unreported = [] }: PreviewAnswer,
+  status: StatusReport,
+): ClusterInformation {
+  const nodes = now.status.nodes.map((node) => {
+    if (!unreported.includes(node.name) || node.resources.length > 0) return node;
+    const resources = status.resources.map((each) => ({ ...each, lastSeen: unseenInstances(each) }));
+    return { ...node, resources: historiesOn(node.name, { ...status, resources }), hasHistory: true };
+  });
+  return { ...now, status: { ...now.status, nodes } };
+}
+
+/** Returns an instance for each node that has not confirmed that the resource is stopped there. */
+export function unseenInstances({ id, mayRunOn = [] }: ResourceReport): CopyReport[] {
+  return mayRunOn.map((node) => ({ id, node, role: 'Unknown', failed: false }));
 }
 
 /** Returns whether this node reaches too few voters to elect a leader. A CIB file always provides its own state. */

@@ -57,6 +57,8 @@ export class FakeControlServer {
   beforeChange: (() => void) | undefined;
   /** The input of the policy engine. If undefined, the cluster does not expose it. */
   information: ClusterInformation | undefined;
+  /** The nodes whose reports that input lacks. */
+  unreported: readonly string[] = [];
   history: HistoryReport = { events: [], heard: ['n1'], unheard: [], isCut: false };
   /** The response to a request for any configuration version. */
   version: { readonly base: RevisionedConfiguration; readonly changes: readonly unknown[] } | undefined;
@@ -119,7 +121,8 @@ export class FakeControlServer {
     if (path === '/v1/configuration')
       return this.#change(body as ChangeBody, (searchParams.get('check') ?? 'all') as CheckLevel);
     if (path === '/v1/agents') return this.#agents(body as AgentsRequest);
-    if (path === '/v1/preview' && this.information) return { now: this.information, after: null };
+    if (path === '/v1/preview' && this.information)
+      return { now: this.information, after: null, unreported: this.unreported };
     if (path === '/v1/preview')
       throw new HoldfastError('ACCESS_DENIED', { user: 'test', problem: 'preview' });
     if (path === '/v1/state' && this.information) return { information: this.information, isCurrent: true };

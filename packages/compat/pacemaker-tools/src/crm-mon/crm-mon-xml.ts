@@ -5,7 +5,7 @@ import type { FenceReport, PreviewAnswer, StatusReport } from '@holdfast/protoco
 import { statusXml } from '@holdfast/what-if';
 import { type CibFileSummary, cibFileSummary } from '../cib-file-summary.ts';
 import { type Cluster, nodeNumber } from '../cluster.ts';
-import { isCutOff, lastKnown } from '../last-known-state.ts';
+import { isCutOff, lastKnown, withUnreported } from '../last-known-state.ts';
 import { LEADER_TIMEOUT_MS, responseWithin } from '../leader-wait.ts';
 import { nodeFlags, shownAttributes, shownState, statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
@@ -21,7 +21,7 @@ export async function monitorXml(
   status: StatusReport,
   sections: ChosenSections,
 ): Promise<XmlOutput[]> {
-  const now = isCutOff(cluster, status) ? undefined : await leaderInformation(cluster);
+  const now = isCutOff(cluster, status) ? undefined : await leaderInformation(cluster, status);
   // Without a leader, every node counts as online, so that instances on unreachable nodes are still listed.
   const state = shownState(now ?? lastKnown(cluster, status, () => true), status);
   // Prefer the local attribute values, which may be newer than the leader's.
@@ -55,9 +55,12 @@ export async function monitorXml(
   ];
 }
 
-async function leaderInformation(cluster: Cluster): Promise<ClusterInformation | undefined> {
+async function leaderInformation(
+  cluster: Cluster,
+  status: StatusReport,
+): Promise<ClusterInformation | undefined> {
   const answer = await responseWithin(cluster, { kind: 'preview' }, LEADER_TIMEOUT_MS);
-  return answer?.ok ? (answer.value as PreviewAnswer).now : undefined;
+  return answer?.ok ? withUnreported(answer.value as PreviewAnswer, status) : undefined;
 }
 
 /** Formats a fencing event as Pacemaker's XML element. */

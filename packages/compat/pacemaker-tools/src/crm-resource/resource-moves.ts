@@ -21,6 +21,7 @@ import {
 import type { CopyReport, ResourceReport } from '@holdfast/protocol';
 import { type Cluster, nodeName, requireNodeState } from '../cluster.ts';
 import { CommandFailure, EXIT } from '../command-call.ts';
+import { unseenInstances } from '../last-known-state.ts';
 import type { GivenOptions } from '../read-options.ts';
 
 interface Subject {
@@ -52,11 +53,13 @@ export async function activeInstances(
 
 /** Returns the instances in a report that are not known to be stopped. */
 export function instancesIn(
-  { copies = [], lastSeen = [], exitedOn }: ResourceReport,
+  report: ResourceReport,
   { withExited }: { readonly withExited: boolean },
 ): CopyReport[] {
-  return [...copies, ...lastSeen].filter(
-    ({ node, role }) => role !== 'Stopped' && (withExited || !exitedOn?.includes(node)),
+  const { copies = [], lastSeen = [], exitedOn } = report;
+  const seen = [...copies, ...lastSeen].filter(({ role }) => role !== 'Stopped');
+  return (seen.length > 0 ? seen : unseenInstances(report)).filter(
+    ({ node }) => withExited || !exitedOn?.includes(node),
   );
 }
 

@@ -5,14 +5,16 @@ import type { PreviewAnswer } from '@holdfast/protocol';
 import { formatSection, primitiveLine, resourceLines, statusLine } from '@holdfast/what-if';
 import { configurationDocument, findElement } from '../cib/cib-document.ts';
 import { type Cluster, sendRequest } from '../cluster.ts';
+import { withUnreported } from '../last-known-state.ts';
 import { shownState } from '../node-view.ts';
 
 /** Returns the leader's view of the cluster or, where that is allowed, the last known one. @throws CommandFailure */
 export async function stateOf(cluster: Cluster): Promise<ClusterState> {
   const stale = cluster.staleState?.();
   if (stale) return unpackCluster(stale);
-  const { now } = (await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer;
-  return shownState(now, await cluster.status());
+  const answer = (await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer;
+  const status = await cluster.status();
+  return shownState(withUnreported(answer, status), status);
 }
 
 /** Lists every resource with its state. As in Pacemaker, the node of a single instance is omitted. */

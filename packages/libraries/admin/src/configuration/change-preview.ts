@@ -66,7 +66,8 @@ export async function readState(
   return (await fetchPreview(client, undefined, options))?.now;
 }
 
-async function fetchPreview(
+/** Returns what the leader has at this moment. */
+export async function fetchPreview(
   client: PreviewSource,
   change: unknown,
   options?: CallOptions,

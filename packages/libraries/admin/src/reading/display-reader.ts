@@ -7,7 +7,7 @@ import {
   revisionedConfigurationFromJson,
 } from '@holdfast/model';
 import { lacksMajority } from '@holdfast/protocol';
-import { readState } from '../configuration/change-preview.ts';
+import { fetchPreview } from '../configuration/change-preview.ts';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import { isConfirmed, type Staleness, stalenessOf } from './staleness.ts';
 
@@ -30,6 +30,7 @@ export class DisplayReader {
   readonly #client: ControlClient;
   readonly #options: DisplayReaderOptions;
   #staleness: Staleness | undefined;
+  #unreported: readonly string[] = [];
 
   constructor(client: ControlClient, options: DisplayReaderOptions) {
     this.#client = client;
@@ -39,6 +40,11 @@ export class DisplayReader {
   /** Set once an answer has been stale. */
   get staleness(): Staleness | undefined {
     return this.#staleness;
+  }
+
+  /** The nodes whose operations and fail counts the last `state` lacks, because they have not reported to the leader. */
+  get unreported(): readonly string[] {
+    return this.#unreported;
   }
 
   /** @throws HoldfastError */
@@ -56,7 +62,11 @@ export class DisplayReader {
    */
   state(): Promise<ClusterInformation | undefined> {
     return this.read(
-      (signal) => readState(this.#client, { signal }),
+      async (signal) => {
+        const preview = await fetchPreview(this.#client, undefined, { signal });
+        this.#unreported = preview?.unreported ?? [];
+        return preview?.now;
+      },
       async () => withLocalTime((await this.#client.localPreview()).now),
     );
   }

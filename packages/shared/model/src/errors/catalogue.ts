@@ -315,7 +315,7 @@ export const CATALOGUE = {
     exitCode: EXIT.unavailable,
   },
   STATE_INCOMPLETE: {
-    what: 'the effects cannot be predicted without a report from {nodes}',
+    what: 'the command needs a report from {nodes}',
     why: 'a leader has just been elected, or the node has just started; nothing was changed',
     action: 'try again in a few seconds',
     exitCode: EXIT.unavailable,

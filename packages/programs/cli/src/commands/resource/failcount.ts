@@ -3,7 +3,7 @@ import type { ControlClient } from '@holdfast/client';
 import { formatScore, HoldfastError, type NameValue, type NodeState, parseScore } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { unknownHere } from '../../command/unknown-here.ts';
+import { notReported, unknownHere } from '../../command/unknown-here.ts';
 
 export class ResourceFailcount extends HoldfastCommand {
   static override summary = 'Show, clear or set the fail count of a resource on a node.';
@@ -33,11 +33,13 @@ export class ResourceFailcount extends HoldfastCommand {
     const reader = this.reader(flags);
     const now = action === 'show' ? await reader.state() : await readState(client);
     const only = reader.staleness?.node;
-    if (node === undefined) return this.#showAllNodes(action, id, now?.status.nodes ?? [], only);
+    const isReported = (name: string) => name === (only ?? name) && !reader.unreported.includes(name);
+    if (node === undefined) return this.#showAllNodes(action, id, now?.status.nodes ?? [], isReported);
     const state = now?.status.nodes.find((each) => each.name === node);
     const isKnown = state !== undefined || now?.configuration.nodes.some((each) => each.name === node);
     if (!isKnown) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });
     if (only !== undefined && only !== node) throw unknownHere('fail counts', node);
+    if (!isReported(node)) throw notReported(node);
     const counts = countsOf(state, id);
     if (action === 'set' && wanted !== '0') {
       const failcount = sumOf(await setCounts(client, { id, node, counts, wanted }));
@@ -57,15 +59,14 @@ export class ResourceFailcount extends HoldfastCommand {
     return { failcount };
   }
 
-  /** @param only the one node whose counts are known, if there is no leader */
   #showAllNodes(
     action: string,
     id: string,
     nodes: readonly NodeState[],
-    only: string | undefined,
+    isReported: (node: string) => boolean,
   ): { failcount: string } {
     if (action !== 'show') throw new HoldfastError('USAGE', { problem: 'missing node name' });
-    const isKnown = ({ name }: NodeState) => name === (only ?? name);
+    const isKnown = ({ name }: NodeState) => isReported(name);
     for (const each of nodes)
       this.printLines(`${each.name}: ${isKnown(each) ? sumOf(countsOf(each, id)) : 'unknown'}`);
     if (!nodes.every(isKnown)) return { failcount: 'unknown' };

@@ -8,7 +8,7 @@ import {
 } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { unknownHere } from '../../command/unknown-here.ts';
+import { notReported, unknownHere } from '../../command/unknown-here.ts';
 
 export class ResourceOperations extends HoldfastCommand {
   static override summary = 'Show the latest operations of a resource on each node, with their results.';
@@ -29,6 +29,10 @@ export class ResourceOperations extends HoldfastCommand {
     if (only !== undefined && (args.node ?? only) !== only) throw unknownHere('operations', args.node);
     if (only !== undefined && args.node === undefined)
       this.logToStderr(`warning: only the operations on ${only} are known`);
+    const { unreported } = reader;
+    if (args.node !== undefined && unreported.includes(args.node)) throw notReported(args.node);
+    if (args.node === undefined && unreported.length > 0)
+      this.logToStderr(`warning: the operations on ${unreported.join(', ')} have not been reported yet`);
     const ids = args.id === undefined ? undefined : primitivesIn(configuration, args.id);
     const facts = new ConfigurationFacts(configuration);
     const found: OperationRecord[] = [];
