@@ -4,7 +4,7 @@ import type { MetricFamily } from './metric-family.ts';
 
 /** Histogram buckets in seconds, from a single-host cluster up to the longest tolerable failover. */
 const BOUNDS = [0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 20, 30, 60, 120, 300, 600];
-/** A transition that starts later than this after fencing is not part of the failover. */
+/** A first transition that starts later than this after fencing is not part of the failover. */
 const RECOVERY_WINDOW_MS = 10_000;
 /** Operations that bring a service back. */
 const RECOVERING: ReadonlySet<string> = new Set(['start', 'promote']);
@@ -65,13 +65,15 @@ export class FailoverMeter {
       case 'member-admitted':
         this.#lost.delete(event.fields.node);
         return;
-      case 'transition':
+      case 'transition': {
+        const hasBegun = this.#supersededAtMs !== undefined || this.#recoveries.size > 0;
         if (event.fields.steps.some(isRecovering)) this.#recoveries.add(event.fields.transition);
         else this.#endRecovery(this.#supersededAtMs);
         this.#supersededAtMs = undefined;
-        if (atMs - (this.#recoverableSinceMs ?? atMs) > RECOVERY_WINDOW_MS)
+        if (!hasBegun && atMs - (this.#recoverableSinceMs ?? atMs) > RECOVERY_WINDOW_MS)
           this.#recoverableSinceMs = undefined;
         return;
+      }
       case 'transition-ended': {
         const { transition, phase, failed } = event.fields;
         if (!this.#recoveries.delete(transition)) return;

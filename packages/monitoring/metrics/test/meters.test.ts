@@ -105,6 +105,8 @@ test('a failover whose transition is superseded is counted once everything has s
   expect(await measured([nextTransition])).toBe(startSample(0));
   const ended = event('transition-ended', 4_000, { transition: '1.3', phase: 'complete', failed: 0 });
   expect(await measured([nextTransition, ended])).toBe(startSample(2));
+  const late = [nextTransition, ended].map((each) => ({ ...each, atMs: each.atMs + 30_000 }));
+  expect(await measured(late)).toBe(startSample(32));
 });
 
 test('measures a two-voter failover, in which the peer is fenced before it is declared lost', async () => {
