@@ -365,6 +365,7 @@ export class OperationExecutor {
     this.#cancelling.delete(runId);
     if (!('refusal' in outcome)) {
       if (outcome.unknown && !GIVING_UP.has(job.operation)) slot.hasStuckStart = true;
+      if (job.operation === 'stop') slot.isStoppedByHand = true;
       logOperation(this.#outbox, { resource: slot.id, node: this.#facts.name, job, result: outcome });
     }
     job.request?.respond(outcome);
@@ -378,7 +379,7 @@ export class OperationExecutor {
 
   #enqueue(slot: ResourceSlot, job: Job, wallMs: number): void {
     this.#makeWay(slot, job);
-    const refusal = slot.running ? null : slot.takeReloadRefusal(job);
+    const refusal = slot.running ? null : slot.takeRefusal(job);
     if (refusal !== null) this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
     else if (slot.running) slot.queue.splice(this.#placeInQueue(slot, job), 0, job);
     else this.#start(slot, job, wallMs);
@@ -420,7 +421,7 @@ export class OperationExecutor {
       }
       if (!token && STARTING.has(job.operation) && !this.#facts.prefersAvailability(slot.id)) continue;
       const refusal =
-        (token && this.intake.refusalAfterWait({ token, action }, nowMs)) ?? slot.takeReloadRefusal(job);
+        (token && this.intake.refusalAfterWait({ token, action }, nowMs)) ?? slot.takeRefusal(job);
       if (refusal === null) this.#start(slot, job, wallMs);
       else {
         this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
@@ -706,6 +707,7 @@ export class OperationExecutor {
       slot.activeSince = 0;
     else slot.activeSince = slot.activeSince || ++this.#activations;
     slot.isGivenUp ||= slot.activeSince === 0;
+    slot.isStoppedByHand &&= slot.activeSince === 0;
   }
 
   #executed(slot: ResourceSlot, running: NonNullable<ResourceSlot['running']>, status: number) {

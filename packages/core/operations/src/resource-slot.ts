@@ -116,6 +116,8 @@ export class ResourceSlot {
   isRestarting = false;
   /** Set from the stop of a restart in place until a start succeeds. `recorded` once the history shows a failure. */
   interruption: 'unrecorded' | 'recorded' | undefined;
+  /** Whether an operator has stopped the instance, and no operation has found it active since. */
+  isStoppedByHand = false;
   /** Whether a monitor has failed, and the leader may not have known that when it planned its next command. */
   hasNewFailure = false;
   /** Whether a transition has cleared the failure of a monitor, and no operation has succeeded since. */
@@ -245,11 +247,20 @@ export class ResourceSlot {
     }
   }
 
+  /** Returns why a command may not begin because its plan is outdated, or null. */
+  takeRefusal(job: Job): string | null {
+    if (!this.isStoppedByHand || job.intervalMs === 0 || job.targetRc === OCF.notRunning)
+      return this.#takeReloadRefusal(job);
+    // The monitor would record the operator's stop as a failure, which may cost the node.
+    if (this.recurringOf(job)) this.recurring.delete(`${job.operation}_${job.intervalMs}`);
+    return 'an operator has stopped the resource meanwhile';
+  }
+
   /**
-   * Returns why a reload may not begin, or null. It is recorded as a start, and so would hide a failure that its plan
-   * did not know of. Only one is refused, because the next plan knows, and may ignore the failure.
+   * A reload is recorded as a start, and so would hide a failure that its plan did not know of. Only one is refused,
+   * because the next plan knows, and may ignore the failure.
    */
-  takeReloadRefusal({ operation }: Job): string | null {
+  #takeReloadRefusal({ operation }: Job): string | null {
     if (operation !== 'reload-agent' || !this.hasNewFailure) return null;
     this.hasNewFailure = false;
     return this.hasFailedMonitor ? 'a monitor has failed meanwhile' : null;
