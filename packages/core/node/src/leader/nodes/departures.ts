@@ -30,6 +30,8 @@ interface Leaver {
 
 /** How long a stop of the whole cluster waits for fencing. The daemons give up after a minute. */
 const STOP_ALL_FENCING_MS = 45_000;
+/** How long the source of a migration stays for the probe on its target. */
+const ARRIVAL_MS = 20_000;
 
 /**
  * Takes a node out of the cluster at its request (rule 13). Its resources stop first. It then gives up the leadership
@@ -43,6 +45,8 @@ export class Departures {
   readonly #schedule: TransitionSchedule;
   readonly #busy: KeyedProposals<string>;
   #stopAllSinceMs = NEVER;
+  /** Since when each leaving node has been kept only for the outcome of a migration. */
+  readonly #arrivalSinceMs = new Map<string, number>();
 
   /** @param busy the nodes for which a log entry is in flight, be it of an admission, a loss or a departure */
   constructor(context: NodeContext, parts: DepartureParts, busy: KeyedProposals<string>) {
@@ -92,7 +96,9 @@ export class Departures {
       if (record.status === 'admitted') waits.lasts(WAITS.leaving, record.name);
       return;
     }
-    const isNeeded = record.name === replica.consensus.self ? this.#handOver() : this.#takeVote(record.name);
+    const isNeeded =
+      this.#awaitsArrival(record.name) ||
+      (record.name === replica.consensus.self ? this.#handOver() : this.#takeVote(record.name));
     if (isNeeded) timers.after('release of a node', timing.heartbeatMs);
     else this.#release([{ record, keeps }]);
   }
@@ -116,6 +122,19 @@ export class Departures {
       leavers.push({ record, keeps });
     }
     if (leavers.length > 0) this.#release(leavers);
+  }
+
+  /** Returns true while a guest that has left the node may have arrived. Without its source, it would be restarted. */
+  #awaitsArrival(source: string): boolean {
+    const { replica, nowMs } = this.#context;
+    const { ownershipRecords, members } = replica.state;
+    const isOpen = ownershipRecords.arriving
+      .values()
+      .flatMap((instance) => ownershipRecords.owners.get(instance) ?? [])
+      .some(({ node, from }) => from?.node === source && members.get(node)?.status === 'admitted');
+    if (isOpen) return nowMs < this.#arrivalSinceMs.getOrInsert(source, nowMs) + ARRIVAL_MS;
+    this.#arrivalSinceMs.delete(source);
+    return false;
   }
 
   /** Gives the leadership to another voter. Returns true while this node must stay. */
