@@ -10,6 +10,9 @@ export function missingFilesReason(pgdata: string): string | undefined {
   const parts = ['global', 'base', ...(existsSync(join(pgdata, 'backup_label')) ? [] : ['pg_wal'])];
   const part = parts.map((name) => join(pgdata, name)).find((path) => readableNames(path).length === 0);
   if (part !== undefined) return `${part} is missing or empty: mount its volume`;
+  const control = join(pgdata, 'global/pg_control');
+  if (!existsSync(control))
+    return `${control} is missing: restore it, or rebuild a replica with holdfast db reinit`;
   const links = readableNames(join(pgdata, 'pg_tblspc')).map((name) => join(pgdata, 'pg_tblspc', name));
   for (const link of links) {
     if (readableNames(link).some((name) => /^PG_[\d.]+_\d+$/.test(name))) continue;

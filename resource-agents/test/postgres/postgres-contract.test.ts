@@ -275,6 +275,16 @@ describe.skipIf(isMissing(needs, 'the contract of PostgreSQL'))(
       expect(n2.query('table old')).toBe('kept');
     });
 
+    test('a standby without its control file names the remedy, and keeps its data', async () => {
+      const control = join(n2.pgdata, 'global/pg_control');
+      await run(n2, 'stop');
+      sh(`mv ${control} ${control}-gone`);
+      await run(n2, 'start');
+      await troubleOf(n2).toContain('pg_control is missing: restore it, or rebuild a replica');
+      sh(`mv ${control}-gone ${control}`);
+      await follows(n2, n1);
+    });
+
     test('a standby without its tablespace is not promoted, does not start, and starts once it is back', async () => {
       const place = join(directory, 'space');
       sh(`mv ${place} ${place}-gone && mkdir ${place}`);
