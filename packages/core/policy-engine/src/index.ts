@@ -11,7 +11,7 @@ export { type InstanceState, isPromotable, shownRole, type TicketNeed } from './
 export { keptInPlace } from './explain/kept-in-place.ts';
 export type { NodeModes } from './explain/node-modes.ts';
 export { summarizeResource } from './explain/resource-summary.ts';
-export { describeSource } from './explain/score-source-text.ts';
+export { describeBans, describeSource } from './explain/score-source-text.ts';
 export { manualActionAttributes } from './forced-action-parameters.ts';
 export { FencingWaits } from './graph/fencing-waits.ts';
 export { crashLoopAttribute, SAME_OUTAGE_SECONDS } from './node-criteria/crash-loop-bans.ts';

@@ -1,5 +1,5 @@
 import { INFINITY_SCORE } from '@holdfast/model';
-import { type PolicyResult, type ResourceInstance, Role } from '@holdfast/policy-engine';
+import { describeBans, type PolicyResult, type ResourceInstance, Role } from '@holdfast/policy-engine';
 import { printedId } from '../output/primitive-line.ts';
 
 /**
@@ -35,5 +35,5 @@ function bansOf(
       nodes.some(({ index, score }) => index === assignedTo?.index && score <= -INFINITY_SCORE),
     )
     .map(({ id }) => id);
-  return ids.length === 0 ? undefined : `promotion banned by ${ids.join(', ')}`;
+  return ids.length === 0 ? undefined : describeBans(ids).replace(/^banned by/, 'promotion $&');
 }
