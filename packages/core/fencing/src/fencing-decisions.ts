@@ -41,7 +41,7 @@ function deviceKind(id: string, agent: string): FencingDecision {
     kind: 'device-kind',
     devices: [id],
     problem: `${id} does not declare whether ${agent} stops the host, or only cuts it off from storage or a network`,
-    remedy: `give it the meta attribute provides=power or provides=unfencing`,
+    remedy: `give it the meta attribute provides=power or provides=unfencing, as in: holdfast resource meta ${id} set provides power`,
   };
 }
 
