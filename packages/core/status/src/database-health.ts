@@ -16,6 +16,7 @@ import {
   lastingObstacles,
   obstacleText,
   oneDiskCommand,
+  type ReplicationRecord,
   replicaProblem,
   replicaReportFromText,
   replicaWarnings,
@@ -108,6 +109,14 @@ export function databaseHealth(
     for (const problem of replicaSet?.problems ?? []) warn(id, problem);
     if (!record) continue;
     const loss = acceptedLoss(parameter('synchronous'), parameter('maximum_lag_on_failover'));
+    // A standby site has no primary that its instances could follow.
+    for (const report of reports.some(({ role }) => role === 'primary') ? reports : []) {
+      const { node } = report;
+      const isStarted = resource.nodes.includes(node) && !database.unmonitored.includes(node);
+      const isExplained = warnings.some((each) => each.resources.includes(id) && each.nodes.includes(node));
+      const progress = isStarted && !isExplained ? joiningText(report, record, !loss) : undefined;
+      if (progress !== undefined) warn(id, progress, node, 'REPLICA_JOINING');
+    }
     const choice = choiceWithoutPrimary(record, database.reliable, wallMs, loss);
     const why = choice?.kind === 'refused' ? choice.why : undefined;
     if (why === 'never-promoted' || (why === 'stalled' && obstacles.length > 0))
@@ -130,6 +139,19 @@ export function databaseHealth(
     for (const node of database.neededForCommits) addLoss(node, id, TOO_FEW, { blocksWrites: true });
   }
   return { warnings, losses, withoutPrimary };
+}
+
+/** Describes an instance that counts as running, but protects nothing yet. */
+function joiningText(
+  { node, role, neverPromoted }: CopyReport,
+  { primary, acknowledgement }: ReplicationRecord,
+  isSynchronous: boolean,
+): string | undefined {
+  if (node === primary || role === 'primary') return undefined;
+  if (role !== 'replica') return 'it is not replicating yet';
+  return isSynchronous && !neverPromoted && acknowledgement.count === 0
+    ? 'commits do not wait for it yet'
+    : undefined;
 }
 
 /** Returns what the instances of a database on the admitted nodes have last reported about themselves. */

@@ -55,7 +55,14 @@ function health(
   const { warnings, losses } = databaseHealth(
     { replica, maintenanceScope, wallMs: 2000 } as unknown as StatusView,
     { current } as unknown as ReportRegistry,
-    [{ id: 'db', maintenance: inMaintenance !== '', copies } as ResourceReport],
+    [
+      {
+        id: 'db',
+        maintenance: inMaintenance !== '',
+        nodes: [...members.keys()],
+        copies,
+      } as unknown as ResourceReport,
+    ],
   );
   const critical = warnings.filter(({ level }) => level === 'critical').map(({ code }) => code);
   return {
@@ -89,6 +96,23 @@ describe('rule 23: the status promises a database failover only if the agents wo
       harmful: [],
     });
     expect(health({ n2: unfit, n3: unfit }).harmful).toEqual(['n1']);
+  });
+
+  test('an instance that runs and protects nothing yet is named', () => {
+    expect(
+      health({ n2: { role: 'building' }, n3: { role: 'stopped', trouble: 'it is broken' } }).warnings,
+    ).toEqual([
+      expect.stringContaining('on n3: it is broken.'),
+      expect.stringContaining('on n2: it is not replicating yet.'),
+    ]);
+    const alone = replicationRecordToText({ ...record, acknowledgement: { count: 0, among: [] } });
+    expect(health({}, 'params synchronous=on', '', () => alone).warnings).toContainEqual(
+      expect.stringContaining('on n2: commits do not wait for it yet.'),
+    );
+    expect(health({ n1: { role: 'replica' } }, 'params synchronous=on', '', () => alone).warnings).toEqual(
+      [],
+    );
+    expect(health({}, 'params synchronous=off', '', () => alone).warnings).toEqual([]);
   });
 
   test('healthy replicas make every node safe to lose', () => {

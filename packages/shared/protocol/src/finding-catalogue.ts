@@ -455,6 +455,13 @@ export const FINDINGS = {
     about: "resource, instance's node",
     remedy: 'Run `holdfast db status`.',
   },
+  REPLICA_JOINING: {
+    source: 'status',
+    level: 'note',
+    meaning: 'A database instance has been started, but is not a replica that could take over yet.',
+    about: "resource, instance's node",
+    remedy: 'Wait, as with `holdfast status --wait well`.',
+  },
   DLM_MEMBER_OFFLINE: {
     source: 'status',
     level: 'warning',

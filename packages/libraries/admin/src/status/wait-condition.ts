@@ -31,15 +31,21 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   },
   well: {
     // A clone counts as running before the transition has started the instance of a node that has just returned.
-    isMet: (status) => assess(status).isWell && isSettled(status),
+    isMet: (status) => assess(status).isWell && isSettled(status) && !joiningReplica(status),
     problem: (status) => {
-      if (status && assess(status).isWell) return 'a transition is in progress';
+      if (status && assess(status).isWell) return joiningReplica(status) ?? 'a transition is in progress';
       const first = status && assess(status).problems.find(({ level }) => level !== 'note');
       if (first) return stripSentenceEnd(sentenceOf(first));
       return status ? 'not all resources are running yet' : 'no status was received';
     },
   },
 };
+
+/** The next step of a script may take away the only copy that works. */
+function joiningReplica(status: StatusReport): string | undefined {
+  const joining = assess(status).problems.find(({ code }) => code === 'REPLICA_JOINING');
+  return joining && stripSentenceEnd(sentenceOf(joining));
+}
 
 const SYNONYMS: Readonly<Record<string, string>> = {
   healthy: 'well',

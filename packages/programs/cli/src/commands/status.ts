@@ -47,7 +47,7 @@ export class Status extends HoldfastCommand {
       helpValue: 'CONDITION',
       description:
         'Wait for a condition: quorum (the cluster has quorum), idle (quorum, and the cluster has acted on all changes), ' +
-        'well (quorum, no critical problem, no transition in progress, and every resource that should run is running), ' +
+        'well (quorum, no critical problem, no transition in progress, every resource that should run is running, and no replica is still joining), ' +
         'RESOURCE=running|stopped|promoted, RESOURCE@NODE (running on that node), NODE=online, or NODE=offline ' +
         '(offline or fenced; fails at once for an unknown node)',
     }),
