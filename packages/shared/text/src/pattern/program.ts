@@ -12,6 +12,9 @@ export type Step =
 
 /** Maximum size of a program after repetitions are expanded. Matching time is proportional to it. */
 const MAX_STEPS = 2000;
+/** Repetitions of repetitions nest without groups, and those of an empty pattern take time without adding a step. */
+const MAX_DEPTH = 1000;
+const MAX_WRITES = 1_000_000;
 /** Number of capture groups: `%0` to `%9`. */
 export const GROUPS = 10;
 
@@ -25,6 +28,8 @@ export function compileProgram(root: PatternNode): readonly Step[] {
 
 class ProgramWriter {
   readonly steps: Step[] = [];
+  #depth = 0;
+  #writes = 0;
 
   emit(step: Step): number {
     if (this.steps.length >= MAX_STEPS) throw new PatternError('pattern too large');
@@ -32,6 +37,12 @@ class ProgramWriter {
   }
 
   write(node: PatternNode): void {
+    if (++this.#depth > MAX_DEPTH || ++this.#writes > MAX_WRITES) throw new PatternError('pattern too large');
+    this.#expand(node);
+    this.#depth--;
+  }
+
+  #expand(node: PatternNode): void {
     switch (node.kind) {
       case 'empty':
         return;

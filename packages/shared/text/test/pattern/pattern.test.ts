@@ -101,3 +101,10 @@ describe('resource patterns (POSIX extended regular expressions)', () => {
     expect(process.cpuUsage(started).user / 1000).toBeLessThan(20_000);
   });
 });
+
+it.each([
+  ['thousands of stacked repetitions', `a${'+'.repeat(20_000)}`],
+  ['a billion repetitions of nothing', 'a{0}{32767}{32767}'],
+])('a pattern with %s is refused', (_, pattern) => {
+  expect(Pattern.parse(pattern)).toEqual({ problem: expect.stringContaining('pattern too large') });
+});
