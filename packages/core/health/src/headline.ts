@@ -60,8 +60,12 @@ export function headlineOf(status: StatusReport): string {
 }
 
 /** Qualifies the promise of a failover. */
-function uncheckedSentence({ readiness = [], forecast = [] }: StatusReport): string {
-  const ids = readiness.flatMap(({ resource, state }) => (state === 'unchecked' ? resource : []));
+function uncheckedSentence({ readiness = [], forecast = [], resources }: StatusReport): string {
+  // Nothing is promised for a resource that is down.
+  const down = new Set(resources.flatMap(({ id, nodes }) => (nodes.length === 0 ? id : [])));
+  const ids = readiness.flatMap(({ resource, state }) =>
+    state === 'unchecked' && !down.has(resource) ? resource : [],
+  );
   if (ids.length === 0 || forecast.every(isHarmful)) return '';
   return ` Not checked on the other nodes: ${listed([...new Set(ids)])}.`;
 }
