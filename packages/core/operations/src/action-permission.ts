@@ -66,7 +66,10 @@ function whyNotOwned(
   if (!slot || slot.interruption || (role !== 'unpromoted' && role !== 'promoted')) return 'notRunning';
   const mayAct = facts.startsRefused(nowMs) === null || facts.keepsInstances;
   if (!mayAct && !facts.prefersAvailability(slot.id)) return 'noLease';
-  return isGranted(facts, action) ? undefined : 'notGranted';
+  if (!isGranted(facts, action)) return 'notGranted';
+  // In maintenance, the records may be older than a move by hand, and the action would then start a second instance.
+  if (action.operation === 'reload' && slot.hasUnmonitoredExit) return 'notRunning';
+  return grantsFor(facts, action).some((each) => facts.hasRivals(each)) ? 'ownedElsewhere' : undefined;
 }
 
 function whyNotNew(

@@ -218,3 +218,11 @@ test('a stop by hand that fails costs no node, and the instance is monitored aga
   cluster.run(5000);
   expect(cluster.where('web')).toHaveLength(1);
 });
+
+test('a reload is refused if the process has exited in maintenance, because it may run elsewhere by now', () => {
+  const cluster = withWeb();
+  cluster.load('property maintenance-mode=true', 2000);
+  expect(act(cluster, 'n2 reload web')).toMatchObject(DONE);
+  cluster.feed(cluster.host('n2'), { kind: 'processEnded', resource: 'web' });
+  expect(act(cluster, 'n2 reload web')).toEqual({ refusal: 'notRunning' });
+});
