@@ -84,7 +84,8 @@ export class MessageRouter {
       if (usable === 'none') {
         if (part.kind === 'outdated') rollback.receive(from, envelope.life, part);
       } else if (!rollback.receive(from, envelope.life, part)) {
-        if (part.kind === 'membership') this.receivePart(from, link, part);
+        // The check needs a disk that works. Standings give no authority, and must end an overlap without one.
+        if (part.kind === 'membership' || part.kind === 'standings') this.receivePart(from, link, part);
         else rollback.hold(from, () => this.receivePart(from, link, part));
       }
     }

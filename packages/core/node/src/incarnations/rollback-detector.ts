@@ -66,7 +66,7 @@ export function outdatedError(node: string, problem: string): HoldfastError {
  * Detects stores that were restored from an older copy (rule 16). Messages from a peer's new incarnation are not used
  * until the peer has checked its store against what this node remembers: the peer's earlier incarnation ids and
  * acknowledged durable state. A store that lacks any of these is marked as outdated, and its node exits permanently.
- * Each pair of nodes checks independently, so one node that remembers is enough. Membership heartbeats continue during
+ * Each pair of nodes checks independently, so one node that remembers is enough. Heartbeats and standings continue during
  * the check.
  */
 export class RollbackDetector {
@@ -89,8 +89,8 @@ export class RollbackDetector {
   }
 
   /**
-   * Records an envelope's incarnation and returns which of its messages may be used: all, only membership messages (the
-   * others must be held), or none except a notice that the sender is outdated.
+   * Records an envelope's incarnation and returns which of its messages may be used: all, only membership messages and
+   * standings (the others must be held), or none except a notice that the sender is outdated.
    */
   screenEnvelope(from: string, { incarnation, life }: Envelope): 'all' | 'membership' | 'none' {
     if (this.isOutdated) return 'none';

@@ -1,0 +1,13 @@
+// @module-tag system
+
+import { expect, test } from 'vitest';
+import { CAMPAIGNS } from './campaigns.ts';
+
+test.each([
+  ['a stop by hand just before the first monitor costs no node', 'operator', 962470162],
+  ['a guest is not restarted because the source of its failed migration shuts down', 'operator', 962470454],
+  ['a resource that two nodes report in maintenance is not reloaded', 'faults', 282301687],
+  ['a full disk does not keep a floating IP on two nodes that have restarted', 'faults', 282301700],
+] as const)('%s', (_, campaign, seed) => {
+  expect(CAMPAIGNS[campaign](seed, 0).findings).toEqual([]);
+});
