@@ -190,6 +190,8 @@ property placement-strategy=utilization`);
         PROMISE_MS,
         async () => (await holder('reports')) === lost && holder('mail'),
       );
+      // Commits would wait if the other replica were still rejoining after the previous test.
+      await cluster.machine(node).holdfast('status --wait well --within 2min');
       await expectOrders();
       await expectNoOutage(async () => {
         cluster.power.dead = true;

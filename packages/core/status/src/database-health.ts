@@ -149,9 +149,8 @@ function joiningText(
 ): string | undefined {
   if (node === primary || role === 'primary') return undefined;
   if (role !== 'replica') return 'it is not replicating yet';
-  return isSynchronous && !neverPromoted && acknowledgement.count === 0
-    ? 'commits do not wait for it yet'
-    : undefined;
+  const isAwaited = acknowledgement.count > 0 && acknowledgement.among.includes(node);
+  return isSynchronous && !neverPromoted && !isAwaited ? 'commits do not wait for it yet' : undefined;
 }
 
 /** Returns what the instances of a database on the admitted nodes have last reported about themselves. */

@@ -112,6 +112,11 @@ describe('rule 23: the status promises a database failover only if the agents wo
     expect(health({ n1: { role: 'replica' } }, 'params synchronous=on', '', () => alone).warnings).toEqual(
       [],
     );
+    const one = replicationRecordToText({ ...record, acknowledgement: { count: 1, among: ['n2'] } });
+    expect(health({}, '', '', () => one).warnings).toEqual([
+      expect.stringContaining('on n3: commits do not'),
+    ]);
+    expect(health({ n3: { neverPromoted: true } }, '', '', () => one).warnings).toEqual([]);
     expect(health({}, 'params synchronous=off', '', () => alone).warnings).toEqual([]);
   });
 
