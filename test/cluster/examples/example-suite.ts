@@ -54,12 +54,22 @@ export function testExampleGroup({
 
     test.for([...names])(
       '%s recovers after a planned move and after the loss of its node',
-      async (name, { skip }) => {
+      async (name, { skip, onTestFailed }) => {
         const tried = designs.get(name)!;
         const missing = missingPrograms(tried.trial.needs);
         if (missing.length > 0) skip(`${missing.join(', ')} are not installed`);
         await deployExample(machines, { ...tried, progress: log });
         const sinceMs = Date.now();
+        onTestFailed(async () => {
+          const { events } = await clientOf(machines.record.members[0]!).history({
+            sinceMs,
+            untilMs: Date.now(),
+          });
+          const lines = events.map(
+            ({ atMs, from, message, fields }) => `${atMs} ${from}: ${message} ${JSON.stringify(fields)}`,
+          );
+          console.error(lines.join('\n'));
+        });
         // This rejects unless the client gets responses again after each of the two events.
         const { movedMs, killedMs } = await measureDowntime(machines, tried, log);
         await undeployExample(machines, tried);
