@@ -74,10 +74,11 @@ export async function runRollingRestart(
 ): Promise<string> {
   const nodes = [...new Set(steps.map(({ node }) => node))];
   let primary = firstPrimary;
+  const failure = ({ record }: DatabaseState) =>
+    record?.primary === primary ? undefined : `${record?.primary} was promoted in the meantime`;
   const waitUntilHealthy = (operation: string) =>
     procedure.step(operation, {
-      failure: ({ record }) =>
-        record?.primary === primary ? undefined : `${record?.primary} was promoted in the meantime`,
+      failure,
       missing: (now) =>
         now.obstacle ??
         nodes.map((node) => (node === primary ? undefined : now.replicaProblem(node))).find(Boolean),
@@ -90,7 +91,7 @@ export async function runRollingRestart(
     else {
       // A replica that has just restarted gets its promotion score only after a few monitor intervals.
       const ready = await requireSwitchover(
-        (missing) => procedure.step(operation, { missing }),
+        (missing) => procedure.step(operation, { failure, missing }),
         procedure,
         step.to,
       );
