@@ -133,6 +133,7 @@ describe.skipIf(reason)('docs/sites.md on two clusters and an arbitrator', () =>
       await booth.type('holdfast tool crm_resource -r booth-daemon --force-stop');
       await booth.type('holdfast tool crm_ticket -t main --cleanup --force');
       await booth.type('systemd-run --wait -p KillMode=none boothd daemon -c /etc/booth/booth.conf');
+      await booth.type('holdfast resource refresh booth-daemon');
       await until('the warnings', 20_000, async () => {
         const codes = ((await sites.status('east')).warningDetails ?? []).map(({ code }) => code);
         return codes.includes('BOOTH_SILENT') && codes.includes('TICKET_NOT_RELEASED');
