@@ -3,6 +3,7 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { AgentError, type Identity, identityOfUser, NotInstalledError } from '@holdfast/agent-sdk';
 import { isExecutable } from '@holdfast/executor/host';
 import { dataEntries } from '../database/set-aside.ts';
+import { KILLED_CODE } from '../processes/run-tool.ts';
 import type { Context } from './flavor.ts';
 
 const DIRECTORIES = ['/usr/sbin', '/usr/bin', '/usr/libexec', '/usr/local/bin', '/usr/local/sbin'];
@@ -71,7 +72,11 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   if (script) rmSync(script, { force: true });
   appendFileSync(logFile(context), stdout + stderr);
   if (code !== 0) {
-    const reason = installationProblem(`${stderr}${stdout}`) ?? `${program} exited with status ${code}`;
+    const end =
+      code === KILLED_CODE
+        ? 'was killed, or needs a longer timeout of the start'
+        : `exited with status ${code}`;
+    const reason = installationProblem(`${stderr}${stdout}`) ?? `${program} ${end}`;
     throw new AgentError(`cannot initialize a database in ${datadir}: ${reason}; see ${logFile(context)}`);
   }
   rmSync(unfinishedMark(context), { force: true });
