@@ -66,8 +66,8 @@ export function outdatedError(node: string, problem: string): HoldfastError {
  * Detects stores that were restored from an older copy (rule 16). Messages from a peer's new incarnation are not used
  * until the peer has checked its store against what this node remembers: the peer's earlier incarnation ids and
  * acknowledged durable state. A store that lacks any of these is marked as outdated, and its node exits permanently.
- * Each pair of nodes checks independently, so one node that remembers is enough. Heartbeats and standings continue during
- * the check.
+ * Each pair of nodes checks independently, so one node that remembers is enough. Heartbeats and standings continue
+ * during the check.
  */
 export class RollbackDetector {
   readonly memory: PeerMemory;
