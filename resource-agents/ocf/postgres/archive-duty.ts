@@ -50,17 +50,20 @@ export function archiveEnd(pgdata: string, segmentBytes: bigint, at: bigint): bi
   return [...starts, ...untouched].reduce((a, b) => (a < b ? a : b), at - (at % segmentBytes));
 }
 
-/** Makes a standby note where the primary's archive ends. */
+/** Makes a standby note where the primary's archive ends, and whether it has a gap. */
 export function noteArchiveEnd(
   { parameters: { pgdata } }: Context,
   { archiveMode, segment }: ServerStatus,
   primary: replication.CopyReport | undefined,
 ): void {
+  // The brief report with which a promotion ends has no series, and says nothing about the archive either.
+  if (!primary || (primary.archivedTo === undefined && primary.series === undefined)) return;
+  // The gap comes first: until the end is noted, a promotion of this standby would find the gap by itself.
+  if (readGap(pgdata) !== primary.archiveGapAtMs) writeGap(pgdata, primary.archiveGapAtMs);
   // With archive_mode=always, the standby archives everything itself.
-  const from = archiveMode === 'on' ? primary?.archivedTo?.toString() : undefined;
+  const from = archiveMode === 'on' ? primary.archivedTo?.toString() : undefined;
   if (from === undefined) {
-    // The brief report with which a promotion ends has no series, and says nothing about the archive either.
-    if (primary?.series !== undefined) writeDuty(pgdata, undefined);
+    writeDuty(pgdata, undefined);
     return;
   }
   const duty = readDuty(pgdata);
@@ -129,9 +132,19 @@ export function owedFiles(pgdata: string, { files = [] }: ArchiveDuty): string[]
   );
 }
 
-/** Returns the file that has the time of a gap in the archive, until a later backup is known. A rewind copies it. */
+/** Returns the file that has the time of a gap in the archive, until a later backup is known. */
 export function gapFile(pgdata: string): string {
   return join(pgdata, 'pg_wal/holdfast-archive-gap');
+}
+
+export function readGap(pgdata: string): number | undefined {
+  return unlessAbsent(() => Number(readFileSync(gapFile(pgdata), 'utf8')));
+}
+
+export function writeGap(pgdata: string, atMs: number | undefined): void {
+  const path = gapFile(pgdata);
+  if (atMs === undefined) rmSync(path, { force: true });
+  else replaceServerFile(pgdata, { path, temporary: `${path}.new` }, String(atMs));
 }
 
 export function statusFile(pgdata: string, name: string, status: 'ready' | 'done'): string {

@@ -24,15 +24,16 @@ export function scheduleProblem(context: Context): string | undefined {
   return isValid ? undefined : `the schedule "${schedule}" is not a cron expression such as "0 2 * * *"`;
 }
 
-/** Returns what keeps the database from being restored. A gap is reported by the node that has found it. */
+/** Returns what keeps the database from being restored. Only the primary reports that. */
 export function backupWarnings(context: Context, { archiveCommand, recovery }: ServerStatus): string[] {
+  if (recovery) return [];
   const gap = gapFile(context.parameters.pgdata);
   const remedy = pgbackrestIn(archiveCommand)
     ? 'run holdfast db backup'
     : `take a base backup, and delete ${gap}`;
   return [
     ...(existsSync(gap) ? [`the WAL archive may have a gap since a promotion: ${remedy}`] : []),
-    ...(recovery ? [] : jobWarnings(context, archiveCommand)),
+    ...jobWarnings(context, archiveCommand),
   ];
 }
 

@@ -1,10 +1,9 @@
-import { readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { AgentError, unlessAbsent } from '@holdfast/agent-sdk';
+import { AgentError } from '@holdfast/agent-sdk';
 import { type BackupSurvey, pgbackrestIn } from '@holdfast/replication';
 import type { RehearsalFacts } from '../../shared/database/rehearsal.ts';
 import { allGroups, identityOf } from '../../shared/database/server-programs.ts';
-import { gapFile } from './archive-duty.ts';
+import { readGap, writeGap } from './archive-duty.ts';
 import { nextBackupMs, scheduleProblem } from './backup-schedule.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { COPY_MS, readControl } from './data-files.ts';
@@ -84,12 +83,12 @@ const RETRY_MS = 15 * 60_000;
  */
 export async function beginBackupIfDue(
   context: Context,
-  { node, primary, record, reports }: ClusterView,
+  { node, record, reports }: ClusterView,
   { recovery, archiveCommand }: ServerStatus,
   { lastBackupAtMs }: RehearsalFacts,
 ): Promise<void> {
-  const gapAtMs = openGapMs(context, recovery ? primary?.lastBackupAtMs : lastBackupAtMs);
   if (recovery || record?.primary !== node || !pgbackrestIn(archiveCommand)) return;
+  const gapAtMs = openGapMs(context, lastBackupAtMs);
   const state = jobState(context, 'backup');
   if (isRunning(state)) return;
   const failedAtMs = state?.problem === undefined ? undefined : state.atMs;
@@ -106,11 +105,10 @@ export async function beginBackupIfDue(
   await startJob(context, 'backup', 'scheduled');
 }
 
-/** Returns when this node has found a gap in the archive, and forgets that once there is a later backup. */
+/** Returns when a gap in the archive was found, and forgets that once there is a later backup. */
 function openGapMs({ parameters }: Context, lastBackupAtMs = 0): number | undefined {
-  const path = gapFile(parameters.pgdata);
-  const atMs = unlessAbsent(() => Number(readFileSync(path, 'utf8')));
+  const atMs = readGap(parameters.pgdata);
   if (atMs === undefined || lastBackupAtMs <= atMs) return atMs;
-  rmSync(path, { force: true });
+  writeGap(parameters.pgdata, undefined);
   return undefined;
 }

@@ -45,6 +45,7 @@ const SIGNIFICANT_FIELDS = [
   'accessRules',
   'wantsCheckpoint',
   'archiving',
+  'archiveGapAtMs',
   'lastBackupAtMs',
   'backupDueAtMs',
   'localData',

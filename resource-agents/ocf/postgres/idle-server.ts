@@ -71,6 +71,7 @@ export class IdleServer {
       each?.sync,
       each?.neverPromoted,
       each?.archivedTo?.toString(),
+      each?.archiveGapAtMs,
     ]);
     const findings = JSON.stringify([
       view.record?.revision,

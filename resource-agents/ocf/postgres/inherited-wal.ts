@@ -5,17 +5,16 @@ import { postmasterPid, signalAll } from '../../shared/processes/server-processe
 import {
   type ArchiveDuty,
   filesBefore,
-  gapFile,
   mark,
   owedFiles,
   readDuty,
   restoreKeptWal,
   statusFile,
   writeDuty,
+  writeGap,
 } from './archive-duty.ts';
 import { type ClusterView, noteInHistory } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
-import { replaceServerFile } from './server-file.ts';
 import { positionOf, query, type ServerStatus } from './server-status.ts';
 import { segmentStart } from './wal-position.ts';
 
@@ -63,8 +62,7 @@ async function takeOver(context: Context, facts: ServerStatus, { from }: Archive
   const files = needed.filter((name) => existsSync(join(pgdata, 'pg_wal', name)));
   for (const name of files) rmSync(statusFile(pgdata, name, 'done'), { force: true });
   const missing = needed.length - files.length;
-  const path = gapFile(pgdata);
-  if (missing > 0) replaceServerFile(pgdata, { path, temporary: `${path}.new` }, String(Date.now()));
+  if (missing > 0) writeGap(pgdata, Date.now());
   writeDuty(pgdata, { from, files });
   if (missing > 0)
     await noteInHistory(

@@ -1,6 +1,6 @@
 import type { replication } from '@holdfast/agent-sdk';
 import { unarchivedSegments } from '../../shared/database/stuck-archiver.ts';
-import { archiveEnd } from './archive-duty.ts';
+import { archiveEnd, readGap } from './archive-duty.ts';
 import type { Context } from './parameters.ts';
 import type { ServerStatus } from './server-status.ts';
 
@@ -13,18 +13,25 @@ const BACKLOG_FILES = 8;
 export function switchoverFacts(
   { parameters: { pgdata } }: Context,
   facts: ServerStatus,
-): Pick<replication.CopyReport, 'switchoverCosts' | 'wantsCheckpoint' | 'archiving' | 'archivedTo'> {
+): Pick<
+  replication.CopyReport,
+  'switchoverCosts' | 'wantsCheckpoint' | 'archiving' | 'archivedTo' | 'archiveGapAtMs'
+> {
   const { sessions, failingFile, archiveMode, segment, at } = facts;
   const open =
     sessions.open === 0
       ? ''
       : ` (${sessions.open} in a transaction, the oldest for ${sessions.oldestSeconds} s)`;
   const ended = `the switchover ends ${sessions.all} client session${sessions.all === 1 ? '' : 's'}${open}`;
+  // A promotion notes a gap before the end of the archive passes it, so they are read in the opposite order.
+  const archivedTo = archiveMode === 'on' ? archiveEnd(pgdata, BigInt(segment), BigInt(at)) : undefined;
+  const archiveGapAtMs = readGap(pgdata);
   return {
     ...(sessions.all > 0 && { switchoverCosts: [ended] }),
     ...(wantsCheckpoint(facts) && { wantsCheckpoint: true }),
     ...(failingFile === null && unarchivedSegments(pgdata) > BACKLOG_FILES && { archiving: true }),
-    ...(archiveMode === 'on' && { archivedTo: archiveEnd(pgdata, BigInt(segment), BigInt(at)) }),
+    ...(archivedTo !== undefined && { archivedTo }),
+    ...(archiveGapAtMs !== undefined && { archiveGapAtMs }),
   };
 }
 

@@ -156,6 +156,26 @@ describe.skipIf(isMissing(needs, 'PostgreSQL with a WAL archive'))('the WAL arch
     await after(n2, () => reportOf(n2)?.warnings ?? []).toEqual([]);
   });
 
+  test('still has its gap after the loss of the node that has found it', async () => {
+    breakArchive();
+    const [lost] = [writeSegment(n1), writeSegment(n1)];
+    await after(n2, () => n2.query('select count(*) from t')).toBe('2');
+    rmSync(join(n2.pgdata, 'pg_wal', lost));
+    await failOver();
+    repairArchive();
+    await expectArchived([]);
+    rmSync(n1.pgdata, { recursive: true });
+    setMembers('n1 n2\n');
+    await run(n1, 'start');
+    await after(n1, () => reportOf(n1)).toMatchObject({ role: 'replica', upstream: 'n2' });
+    await after(n2, () => n2.record()).toContain('wait=1 among=n1');
+    await n1.monitor();
+    expect(reportOf(n1)?.warnings).toBeUndefined();
+    [n1, n2] = [n2, n1];
+    await failOver();
+    await after(n2, () => reportOf(n2)?.warnings).toEqual([expect.stringContaining('may have a gap')]);
+  });
+
   test('passes over a file that is already there, without a warning', async () => {
     const present = writeSegment(n1);
     await expect.poll(() => readdirSync(archive), POLL_OPTIONS).toContain(present);

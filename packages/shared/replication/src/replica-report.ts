@@ -115,6 +115,8 @@ export interface CopyReport {
   readonly archiving?: true;
   /** The archive has the log before this position. The replicas keep the rest, to archive it after a promotion. */
   readonly archivedTo?: bigint;
+  /** When a promotion has found that the archive may lack a part of that log, unless there is a later backup. */
+  readonly archiveGapAtMs?: number;
   /** When the newest backup ended, in epoch milliseconds. Only a primary reports it, and only for pgBackRest. */
   readonly lastBackupAtMs?: number;
   /** When the next backup counts as missing, in epoch milliseconds. It is 0 if there has never been one. */
@@ -178,6 +180,7 @@ export function replicaReportToText(report: CopyReport): string {
     wantsCheckpoint: report.wantsCheckpoint && '1',
     archiving: report.archiving && '1',
     archivedTo: report.archivedTo?.toString(),
+    archiveGapAtMs: report.archiveGapAtMs?.toString(),
     lastBackupAtMs: report.lastBackupAtMs?.toString(),
     backupDueAtMs: report.backupDueAtMs?.toString(),
     series: report.series,
@@ -237,6 +240,7 @@ export function replicaReportFromText(node: string, text: string): CopyReport | 
     ...(fields.wantsCheckpoint === '1' ? { wantsCheckpoint: true } : {}),
     ...(fields.archiving === '1' ? { archiving: true } : {}),
     ...(isCount(fields.archivedTo) ? { archivedTo: BigInt(fields.archivedTo) } : {}),
+    ...(isCount(fields.archiveGapAtMs) ? { archiveGapAtMs: Number(fields.archiveGapAtMs) } : {}),
     ...(isCount(fields.lastBackupAtMs) ? { lastBackupAtMs: Number(fields.lastBackupAtMs) } : {}),
     ...(isCount(fields.backupDueAtMs) ? { backupDueAtMs: Number(fields.backupDueAtMs) } : {}),
     ...(fields.series === undefined ? {} : { series: fields.series }),

@@ -98,6 +98,7 @@ test('the facts of a rehearsal survive the encoding of a report', () => {
     wantsCheckpoint: true,
     archiving: true,
     archivedTo: 0n,
+    archiveGapAtMs: 5,
     backupDueAtMs: 0,
     localData: [
       { kind: 'settings', name: 'work_mem', digest: 'ab' },
