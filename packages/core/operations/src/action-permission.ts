@@ -67,8 +67,6 @@ function whyNotOwned(
   const mayAct = facts.startsRefused(nowMs) === null || facts.keepsInstances;
   if (!mayAct && !facts.prefersAvailability(slot.id)) return 'noLease';
   if (!isGranted(facts, action)) return 'notGranted';
-  // In maintenance, the records may be older than a move by hand, and the action would then start a second instance.
-  if (action.operation === 'reload' && slot.hasUnmonitoredExit) return 'notRunning';
   return grantsFor(facts, action).some((each) => facts.hasRivals(each)) ? 'ownedElsewhere' : undefined;
 }
 

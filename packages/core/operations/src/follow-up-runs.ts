@@ -1,5 +1,5 @@
 import { OCF, OP_STATUS } from '@holdfast/model';
-import type { AgentResult, AgentRun } from '@holdfast/ports';
+import type { ActionRefusal, AgentResult, AgentRun } from '@holdfast/ports';
 import {
   countRestore,
   deletedTooOften,
@@ -14,6 +14,8 @@ import type { AgentOutbox, Runner } from './runner.ts';
 
 type Running = NonNullable<ResourceSlot['running']>;
 
+const ACTIVE_CODES: readonly number[] = [OCF.ok, OCF.promoted, OCF.degraded, OCF.degradedPromoted];
+
 export interface EndedRun {
   readonly slot: ResourceSlot;
   readonly running: Running;
@@ -23,8 +25,8 @@ export interface EndedRun {
 }
 
 /**
- * Continues a job with a second run of its agent before anything is reported: a probe after a failed migration, or a
- * start after a monitor has missed a virtual IP. The job keeps its slot, so no other operation comes in between.
+ * Gives a job two runs of its agent before anything is reported: a probe after a failed migration or before a reload,
+ * or a start after a monitor has missed a virtual IP. The job keeps its slot, so no other operation comes in between.
  */
 export class FollowUpRuns {
   readonly #facts: MemberFacts;
@@ -45,6 +47,27 @@ export class FollowUpRuns {
     if (this.#mayRestore(ended, nowMs) && countRestore(slot, nowMs))
       return this.#run(slot, { ...running, restores: true }, restoreRun);
     return undefined;
+  }
+
+  /**
+   * Begins a reload in maintenance with a probe, and returns false for any other job. The service may have been moved
+   * by hand, and some agents would start it again.
+   */
+  probesFirst(slot: ResourceSlot): boolean {
+    const running = slot.running!;
+    if (running.job.operation !== 'reload' || !this.#facts.isInMaintenance(slot.id)) return false;
+    slot.running = { ...running, precedesReload: true };
+    this.#outbox.emit({ kind: 'runAgent', run: checkRun(slot, running) });
+    return true;
+  }
+
+  /** Makes the reload the running job if its probe has found the service. Returns the id of its run, or why not. */
+  afterProbe({ slot, running, result, isCancelled }: EndedRun): number | ActionRefusal {
+    if (isCancelled) return 'busy';
+    if (result.opStatus !== OP_STATUS.done || !ACTIVE_CODES.includes(result.rcCode)) return 'notRunning';
+    const { precedesReload: _, ...reload } = running;
+    slot.running = { ...reload, runId: this.#runner.next() };
+    return slot.running.runId;
   }
 
   /** Returns the result of a job whose last run has ended. */

@@ -135,12 +135,16 @@ export class OperationExecutor {
     const running = slot?.running;
     this.#runs.delete(result.runId);
     if (!slot || running?.runId !== result.runId) return;
+    const ended = { slot, running, result, isCancelled: this.#cancelling.has(result.runId) };
     if (running.job.request) {
-      this.#endRequested(slot, result, nowMs, wallMs);
+      const next = running.precedesReload && this.#followUps.afterProbe(ended);
+      if (typeof next === 'number') {
+        this.#runs.set(next, slot);
+        this.#runAgent(slot);
+      } else this.#endRequested(slot, next ? { refusal: next } : result, nowMs, wallMs);
       return;
     }
     const own = this.#cancelling.get(result.runId) === 'target' ? withTargetGone(result) : result;
-    const ended = { slot, running, result, isCancelled: this.#cancelling.has(result.runId) };
     const nextRunId = this.#followUps.begin({ ...ended, result: own }, nowMs);
     if (nextRunId !== undefined) {
       this.#cancelling.delete(result.runId);
@@ -350,7 +354,7 @@ export class OperationExecutor {
     if (!isUnrecorded(job)) this.#makeWay(slot, job);
     this.#occupy(slot, job, wallMs);
     if (STARTING.has(job.operation) && !job.request?.isForced) this.#grants.add(slot, job, nowMs);
-    else this.#runAgent(slot);
+    else if (!this.#followUps.probesFirst(slot)) this.#runAgent(slot);
   }
 
   /**

@@ -92,6 +92,8 @@ export class ResourceSlot {
     readonly failure?: AgentResult;
     /** Whether a monitor has missed a virtual IP, and the run continues with the start that restores it. */
     readonly restores?: true;
+    /** Whether the run is the probe that precedes a reload in maintenance. */
+    readonly precedesReload?: true;
   } | null = null;
   /** The most recent action, whose parameters a local stop needs. */
   lastAction: GraphAction;

@@ -1,5 +1,5 @@
 import { isBelowFloor, type NodeRecord, type QuorumLossAction } from '@holdfast/cluster-state';
-import { type EndingTimeout, type GraphAction, ownershipSubject } from '@holdfast/model';
+import { type EndingTimeout, type GraphAction, hasDisabledMonitor, ownershipSubject } from '@holdfast/model';
 import {
   currentMeta,
   type MemberFacts,
@@ -105,6 +105,15 @@ export class LocalNode implements MemberFacts {
 
   get appliedIndex(): number {
     return this.#context.replica.appliedIndex;
+  }
+
+  isInMaintenance(instance: string): boolean {
+    return !this.#context.autonomy.mayRetryStart(instance, this.name);
+  }
+
+  hasDisabledMonitor(instance: string): boolean {
+    const { configuration } = this.#context.replica.state.configuration;
+    return hasDisabledMonitor(configuration, ownershipSubject(instance).resource);
   }
 
   monitorRetries(resource: string): number {

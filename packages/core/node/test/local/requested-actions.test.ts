@@ -219,10 +219,13 @@ test('a stop by hand that fails costs no node, and the instance is monitored aga
   expect(cluster.where('web')).toHaveLength(1);
 });
 
-test('a reload is refused if the process has exited in maintenance, because it may run elsewhere by now', () => {
+test('a reload in maintenance is refused unless a probe finds the service, because it may have been moved by hand', () => {
   const cluster = withWeb();
   cluster.load('property maintenance-mode=true', 2000);
   expect(act(cluster, 'n2 reload web')).toMatchObject(DONE);
-  cluster.feed(cluster.host('n2'), { kind: 'processEnded', resource: 'web' });
+  cluster.takeOperations();
+  cluster.host('n2').active.delete('web');
   expect(act(cluster, 'n2 reload web')).toEqual({ refusal: 'notRunning' });
+  cluster.run(2000);
+  expect([cluster.takeOperations(), cluster.status().failures]).toEqual([[], []]);
 });

@@ -39,6 +39,8 @@ class ExecutorHarness {
       incarnation: 4,
       startFailureIsFatal: true,
       monitorRetries: () => this.retries,
+      isInMaintenance: () => false,
+      hasDisabledMonitor: () => false,
       checksMigration: () => false,
       currentMeta: () => undefined,
       restartsInPlace: () => false,

@@ -35,8 +35,7 @@ export function unmonitoredPrimitives(configuration: Configuration): ReadonlyMap
   for (const own of configuration.resources.flatMap(primitivesOf)) {
     const template = configuration.templates.find(({ id }) => id === own.template);
     const { class: standard, provider, type } = template ?? own;
-    const operations = [own, template ?? []].flat().flatMap((each) => references.operations(each));
-    const defined = operations.filter(({ name }) => name === 'monitor');
+    const defined = monitorsOf(own, template, references);
     if (standard === 'stonith' || defined.some(isDisabled)) continue;
     const monitors = defined.filter((each) => intervalOf(each) > 0);
     const watched = monitors.map(({ attributes }) => roleOf(attributes.role));
@@ -47,6 +46,13 @@ export function unmonitoredPrimitives(configuration: Configuration): ReadonlyMap
   }
   found.set(configuration, all);
   return all;
+}
+
+/** Returns true if a monitor of the primitive is disabled. Any other primitive is monitored in each of its roles. */
+export function hasDisabledMonitor(configuration: Configuration, primitive: string): boolean {
+  const own = configuration.resources.flatMap(primitivesOf).find(({ id }) => id === primitive);
+  const template = configuration.templates.find(({ id }) => id === own?.template);
+  return own !== undefined && monitorsOf(own, template, new ReferenceIndex(configuration)).some(isDisabled);
 }
 
 const ROLES = ['running', 'promoted'] as const;
@@ -89,6 +95,15 @@ export function withDefaultMonitors(
     return resource.child ? { ...resource, child: within(resource.child) } : resource;
   };
   return { ...configuration, resources: configuration.resources.map(within) };
+}
+
+function monitorsOf(
+  own: Primitive,
+  template: Configuration['templates'][number] | undefined,
+  references: ReferenceIndex,
+): OperationDefinition[] {
+  const operations = [own, template ?? []].flat().flatMap((each) => references.operations(each));
+  return operations.filter(({ name }) => name === 'monitor');
 }
 
 function intervalOf({ attributes }: OperationDefinition): number {
