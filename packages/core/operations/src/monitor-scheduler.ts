@@ -162,8 +162,11 @@ export class MonitorScheduler {
       else {
         slot.hasUnexplainedExit = false;
         slot.hasUnmonitoredExit = true;
-        this.#parts.changes.changed(slot.id);
-        this.#logUnmonitoredExit(slot.id);
+        const { changes, facts } = this.#parts;
+        changes.changed(slot.id);
+        // In any other case, the leader is about to order the first monitor of a role.
+        if (facts.isInMaintenance(slot.id) || facts.hasDisabledMonitor(slot.id))
+          this.#logUnmonitoredExit(slot.id);
       }
     }
     // Only this resource changed. The deadline must not remain at a time for which it is no longer due.

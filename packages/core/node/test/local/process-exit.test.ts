@@ -97,6 +97,26 @@ describe("the exit of a service's process", () => {
   });
 
   test.each([
+    ['', 0],
+    ['enabled=false', 1],
+  ])('is logged after a start only if no monitor follows: %s', (option, lines) => {
+    const world = new CrmCluster(FENCING);
+    const feed = world.feed.bind(world);
+    let start: number | undefined;
+    world.onRun = (_, { operation, resource, runId }) => {
+      if (operation === 'start' && resource === 'web') start = runId;
+    };
+    world.feed = (host, input) => {
+      feed(host, input);
+      if (host.name === 'n3' && input.kind === 'agentResult' && input.result.runId === start)
+        feed(host, { kind: 'processEnded', resource: 'web' });
+    };
+    world.load(`primitive web ocf:test:Dummy op monitor interval=1s ${option}\nlocation near web 100: n3`);
+    expect(start).toBeDefined();
+    expect(world.host('n3').logs.filter((line) => line.includes(' process-ended '))).toHaveLength(lines);
+  });
+
+  test.each([
     ['location near web 100: n3', 'unknown'],
     ['clone webs web', 'degraded'],
   ])('during maintenance is shown until a monitor runs, and causes no operation: %s', (statement, state) => {
