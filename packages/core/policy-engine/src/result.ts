@@ -77,6 +77,8 @@ export interface ActionExplanation {
   /** Why the action is required or unrunnable. */
   readonly reason?: string;
   readonly runnable: boolean;
+  /** The unrunnable action that `reason` names. A pseudo-action of the cluster has no resource. */
+  readonly blocker?: { readonly resource: string | undefined; readonly task: string };
   /** Keys of the unrunnable actions that it waits for. */
   readonly blockedBy: readonly string[];
 }

@@ -1,15 +1,13 @@
-import type { ResourceExplanation } from '../result.ts';
-
-const CLONE_MIN_UNMET = /^unrunnable clone-one-or-more:(\S+)$/;
-const UNRUNNABLE = /^unrunnable (\S+) (\S+)$/;
+import type { ActionExplanation, ResourceExplanation } from '../result.ts';
+import { CLONE_MIN_TASK } from '../state/action.ts';
 
 /** Describes the missing dependency that blocks an assigned resource's start. Undefined for other causes. */
 export function describeBlockedStart(explanation: ResourceExplanation): string | undefined {
-  const reason = blockedStartReason(explanation);
-  if (reason === explanation.hold) return reason;
-  const [, constraintId] = CLONE_MIN_UNMET.exec(reason) ?? [];
-  if (constraintId !== undefined) return `too few clone instances are running (clone-min, ${constraintId})`;
-  const [, needed, task = ''] = UNRUNNABLE.exec(reason) ?? [];
+  const { reason, blocker } = blockedStartOf(explanation) ?? {};
+  if (reason === explanation.hold && reason !== undefined) return reason;
+  const { resource: needed, task = '' } = blocker ?? {};
+  if (task.startsWith(CLONE_MIN_TASK))
+    return `too few clone instances are running (clone-min, ${task.slice(CLONE_MIN_TASK.length)})`;
   if (needed === undefined) return undefined;
   if (/^(stop|demote)/.test(task))
     return `it must wait for ${needed}, which cannot ${task.startsWith('stop') ? 'stop' : 'be demoted'}`;
@@ -18,9 +16,9 @@ export function describeBlockedStart(explanation: ResourceExplanation): string |
 
 /** Returns the dependency that blocks an assigned resource's start. Undefined for other causes. */
 export function startBlockedBy(explanation: ResourceExplanation): string | undefined {
-  return UNRUNNABLE.exec(blockedStartReason(explanation))?.[1];
+  return blockedStartOf(explanation)?.blocker?.resource;
 }
 
-function blockedStartReason({ actions }: ResourceExplanation): string {
-  return actions.find(({ key, runnable }) => !runnable && key.endsWith('_start_0'))?.reason ?? '';
+function blockedStartOf({ actions }: ResourceExplanation): ActionExplanation | undefined {
+  return actions.find(({ key, runnable }) => !runnable && key.endsWith('_start_0'));
 }

@@ -141,6 +141,7 @@ function explainAction(action: Action): ActionExplanation {
     ...(action.node === undefined ? {} : { node: action.node.name }),
     ...(action.reason === undefined ? {} : { reason: action.reason }),
     runnable: action.is(ActionFlag.runnable),
+    ...(action.blocker && { blocker: { resource: action.blocker.resource?.id, task: action.blocker.task } }),
     blockedBy,
   };
 }

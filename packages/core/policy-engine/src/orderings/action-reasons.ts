@@ -11,6 +11,7 @@ export function clearBecause(action: Action, flag: number, because: Action): voi
   const change =
     flag === ActionFlag.optional ? 'required' : flag === ActionFlag.runnable ? 'unrunnable' : 'unmigrateable';
   const name = because.resource === undefined ? '' : ` ${because.resource.id}`;
+  if (flag === ActionFlag.runnable && action.reason === undefined) action.blocker = because;
   setReason(action, `${change}${name} ${because.task}`);
 }
 

@@ -24,6 +24,9 @@ export const ActionFlag = {
   reschedule: 1 << 8,
 } as const;
 
+/** The task of the pseudo-action for `clone-min` is this, and the id of the constraint. */
+export const CLONE_MIN_TASK = 'clone-one-or-more:';
+
 /** Condition that the cluster must meet before an action may run. */
 export type Needs = 'nothing' | 'quorum' | 'fencing';
 
@@ -112,6 +115,8 @@ export class Action {
   intervalMs = 0;
   /** Why the action is required or unrunnable. The first recorded reason wins. */
   reason: string | undefined = undefined;
+  /** The unrunnable action that `reason` names. */
+  blocker: Action | undefined = undefined;
   /** Allocated on first use, because most actions stay optional and never need meta attributes. */
   #ownMeta: ReadonlyMap<string, string> | undefined = undefined;
   #metaShared = false;

@@ -1,5 +1,5 @@
 import { integerOr, isTrue, type OrderConstraint, type ResourceSet, scoreOr } from '@holdfast/model';
-import { ActionFlag } from '../../state/action.ts';
+import { ActionFlag, CLONE_MIN_TASK } from '../../state/action.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { OrderFlag } from '../../state/ordering.ts';
 import type { ResourceInstance } from '../../state/resource-instance.ts';
@@ -169,7 +169,7 @@ function orderAfterMinimum(
   },
 ): void {
   const { first, firstTask, second: then, thenTask } = init;
-  const met = clusterPseudo(state, `clone-one-or-more:${init.id}`);
+  const met = clusterPseudo(state, `${CLONE_MIN_TASK}${init.id}`);
   met.flags |= ActionFlag.minRunnable;
   met.requiredRunnableBefore = init.minimum;
   for (const instance of first.children) {
