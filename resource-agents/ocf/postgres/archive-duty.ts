@@ -56,14 +56,14 @@ export function noteArchiveEnd(
   { archiveMode, segment }: ServerStatus,
   primary: replication.CopyReport | undefined,
 ): void {
-  // The brief report with which a promotion ends has no series, and says nothing about the archive either.
-  if (!primary || (primary.archivedTo === undefined && primary.series === undefined)) return;
   // The gap comes first: until the end is noted, a promotion of this standby would find the gap by itself.
-  if (readGap(pgdata) !== primary.archiveGapAtMs) writeGap(pgdata, primary.archiveGapAtMs);
+  if (primary?.archivedTo !== undefined && readGap(pgdata) !== primary.archiveGapAtMs)
+    writeGap(pgdata, primary.archiveGapAtMs);
   // With archive_mode=always, the standby archives everything itself.
-  const from = archiveMode === 'on' ? primary.archivedTo?.toString() : undefined;
+  const from = archiveMode === 'on' ? primary?.archivedTo?.toString() : undefined;
   if (from === undefined) {
-    writeDuty(pgdata, undefined);
+    // The brief report with which a promotion ends has no series, and says nothing about the archive either.
+    if (primary?.series !== undefined) writeDuty(pgdata, undefined);
     return;
   }
   const duty = readDuty(pgdata);
