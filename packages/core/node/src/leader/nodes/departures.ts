@@ -66,6 +66,7 @@ export class Departures {
       return;
     }
     if (record.leaving || this.#busy.has(from)) return;
+    this.#arrivalSinceMs.delete(from);
     const locks = record.status === 'admitted' ? lockCommands(this.#context, from) : [];
     this.#busy.propose(
       [from],
