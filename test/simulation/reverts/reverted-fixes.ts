@@ -294,6 +294,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
         'whyRefused(this.#facts, slot, job, nowMs)',
         "job.operation === 'reload' ? undefined : whyRefused(this.#facts, slot, job, nowMs)",
       ),
+      expression(EXECUTOR, 'this.#followUps.probesFirst(slot)', 'false'),
     ],
     finding: RUNS_TWICE,
     seed: 1,

@@ -1,5 +1,6 @@
 import { OCF, OP_STATUS } from '@holdfast/model';
-import type { ActionRefusal, AgentResult, AgentRun } from '@holdfast/ports';
+import type { ActionOutcome, AgentResult, AgentRun } from '@holdfast/ports';
+import { isOwnDatabaseAgent } from '@holdfast/replication';
 import {
   countRestore,
   deletedTooOften,
@@ -50,21 +51,25 @@ export class FollowUpRuns {
   }
 
   /**
-   * Begins a reload in maintenance with a probe, and returns false for any other job. The service may have been moved
-   * by hand, and some agents would start it again.
+   * Begins a reload with a probe, and returns false if it needs none. The service may have been moved by hand, and some
+   * OCF agents would start it again. No unit, init script or agent of a database does.
    */
   probesFirst(slot: ResourceSlot): boolean {
     const running = slot.running!;
-    if (running.job.operation !== 'reload' || !this.#facts.isInMaintenance(slot.id)) return false;
+    const { resource } = slot.history;
+    if (running.job.operation !== 'reload' || resource.class !== 'ocf' || isOwnDatabaseAgent(resource))
+      return false;
     slot.running = { ...running, precedesReload: true };
     this.#outbox.emit({ kind: 'runAgent', run: checkRun(slot, running) });
     return true;
   }
 
-  /** Makes the reload the running job if its probe has found the service. Returns the id of its run, or why not. */
-  afterProbe({ slot, running, result, isCancelled }: EndedRun): number | ActionRefusal {
-    if (isCancelled) return 'busy';
-    if (result.opStatus !== OP_STATUS.done || !ACTIVE_CODES.includes(result.rcCode)) return 'notRunning';
+  /** Returns the outcome of a requested action, or the id of its next run if a probe has found the service. */
+  afterRequestedRun({ slot, running, result, isCancelled }: EndedRun): ActionOutcome | number {
+    if (!running.precedesReload) return result;
+    if (isCancelled) return { refusal: 'busy' };
+    if (result.rcCode === OCF.notRunning) return { refusal: 'notRunning' };
+    if (result.opStatus !== OP_STATUS.done || !ACTIVE_CODES.includes(result.rcCode)) return result;
     const { precedesReload: _, ...reload } = running;
     slot.running = { ...reload, runId: this.#runner.next() };
     return slot.running.runId;

@@ -33,10 +33,8 @@ export interface MemberFacts {
   isConfigured(instance: string): boolean;
   /** Returns true if a failed migration of this instance is followed by a probe. It needs an ownership record. */
   checksMigration(instance: string): boolean;
-  /** Returns true if the cluster leaves the instance alone, so that an operator may have stopped or moved it. */
-  isInMaintenance(instance: string): boolean;
-  /** Returns true if the configuration has disabled a monitor of the instance. */
-  hasDisabledMonitor(instance: string): boolean;
+  /** Returns false if maintenance or a disabled monitor may keep the leader from ordering a monitor. */
+  expectsMonitor(instance: string): boolean;
   /** Returns `monitor-retries`: how often a monitor that timed out is retried before it counts as failed. */
   monitorRetries(resource: string): number;
   /** The cluster option `start-failure-is-fatal`. */

@@ -162,11 +162,8 @@ export class MonitorScheduler {
       else {
         slot.hasUnexplainedExit = false;
         slot.hasUnmonitoredExit = true;
-        const { changes, facts } = this.#parts;
-        changes.changed(slot.id);
-        // In any other case, the leader is about to order the first monitor of a role.
-        if (facts.isInMaintenance(slot.id) || facts.hasDisabledMonitor(slot.id))
-          this.#logUnmonitoredExit(slot.id);
+        this.#parts.changes.changed(slot.id);
+        if (!this.#parts.facts.expectsMonitor(slot.id)) this.#logUnmonitoredExit(slot.id);
       }
     }
     // Only this resource changed. The deadline must not remain at a time for which it is no longer due.

@@ -137,11 +137,11 @@ export class OperationExecutor {
     if (!slot || running?.runId !== result.runId) return;
     const ended = { slot, running, result, isCancelled: this.#cancelling.has(result.runId) };
     if (running.job.request) {
-      const next = running.precedesReload && this.#followUps.afterProbe(ended);
+      const next = this.#followUps.afterRequestedRun(ended);
       if (typeof next === 'number') {
         this.#runs.set(next, slot);
         this.#runAgent(slot);
-      } else this.#endRequested(slot, next ? { refusal: next } : result, nowMs, wallMs);
+      } else this.#endRequested(slot, next, nowMs, wallMs);
       return;
     }
     const own = this.#cancelling.get(result.runId) === 'target' ? withTargetGone(result) : result;

@@ -92,7 +92,7 @@ export class ResourceSlot {
     readonly failure?: AgentResult;
     /** Whether a monitor has missed a virtual IP, and the run continues with the start that restores it. */
     readonly restores?: true;
-    /** Whether the run is the probe that precedes a reload in maintenance. */
+    /** Whether the run is the probe that precedes a reload. */
     readonly precedesReload?: true;
   } | null = null;
   /** The most recent action, whose parameters a local stop needs. */
@@ -283,7 +283,8 @@ export class ResourceSlot {
   /** Keeps a monitor running although its command became void in the queue, because the resource is still active. */
   keepMonitoring(job: Job, nowMs: number): void {
     const recurring = this.recurringOf(job);
-    if (recurring) Object.assign(recurring, { reported: NO_RESULT, nextAtMs: nowMs });
+    if (recurring && !this.isStoppedByHand)
+      Object.assign(recurring, { reported: NO_RESULT, nextAtMs: nowMs });
   }
 
   /**

@@ -107,13 +107,12 @@ export class LocalNode implements MemberFacts {
     return this.#context.replica.appliedIndex;
   }
 
-  isInMaintenance(instance: string): boolean {
-    return !this.#context.autonomy.mayRetryStart(instance, this.name);
-  }
-
-  hasDisabledMonitor(instance: string): boolean {
-    const { configuration } = this.#context.replica.state.configuration;
-    return hasDisabledMonitor(configuration, ownershipSubject(instance).resource);
+  expectsMonitor(instance: string): boolean {
+    const { autonomy, replica } = this.#context;
+    return (
+      autonomy.mayRetryStart(instance, this.name) &&
+      !hasDisabledMonitor(replica.state.configuration.configuration, ownershipSubject(instance).resource)
+    );
   }
 
   monitorRetries(resource: string): number {

@@ -229,3 +229,12 @@ test('a reload in maintenance is refused unless a probe finds the service, becau
   cluster.run(2000);
   expect([cluster.takeOperations(), cluster.status().failures]).toEqual([[], []]);
 });
+
+test('a reload fails with its probe, which is no failure of the resource', () => {
+  const cluster = withWeb();
+  cluster.load('property maintenance-mode=true', 2000);
+  cluster.takeOperations();
+  cluster.faults.set('n2 monitor web', OCF.error);
+  expect(act(cluster, 'n2 reload web')).toMatchObject({ rcCode: OCF.error });
+  expect([cluster.takeOperations(), cluster.status().failures]).toEqual([[], []]);
+});

@@ -31,8 +31,8 @@ const SERVICE: PeerService<ReloadRequest, ReloadReport> = {
     state: oneOf('reloaded', 'unsupported', 'failed'),
     problem: optional(string(0, Infinity)),
   }),
-  // The node may first have to run the agent for its metadata.
-  timeoutMs: () => RELOAD_TIMEOUT_MS + 15_000,
+  // The node may first have to run the agent for its metadata, and for a probe.
+  timeoutMs: () => RELOAD_TIMEOUT_MS + 45_000,
 };
 
 /** Makes a running service read its configuration again. A failed reload is no failure of the resource. */
