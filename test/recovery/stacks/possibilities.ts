@@ -211,10 +211,14 @@ export class Possibilities {
     return [...this.#facts.stuck.on(instance.node)].some(({ id }) => this.chainOf(id).includes(instance.id));
   }
 
-  /** Returns whether an instance is colocated with one that a broken agent keeps on its node. */
+  /** Returns whether an instance is colocated with one that a broken agent keeps there, and with none that has died. */
   #isAnchored({ id, node }: Instance): boolean {
-    const providers = this.#reach(id, ({ colocated }) => colocated);
-    return providers.some((each) => this.#facts.stuck.has({ id: each, node }));
+    const providers = this.#reach(id, ({ colocated }) => colocated).map((each) => ({ id: each, node }));
+    const { stuck } = this.#facts;
+    return (
+      providers.some((each) => stuck.has(each)) &&
+      providers.every((each) => each.id === id || stuck.has(each) || this.#running.has(each))
+    );
   }
 
   /** Of a clone, a dependent needs only the instance on its own node, unless it is a clone without `interleave`. */
