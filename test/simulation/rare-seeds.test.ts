@@ -9,6 +9,7 @@ test.each([
   ['a resource that two nodes report in maintenance is not reloaded', 'faults', 282301687],
   ['a full disk does not keep a floating IP on two nodes that have restarted', 'faults', 282301700],
   ['a standby stops what depends on a group with a dead and an unstoppable member', 'stacks', 795656770],
+  ['a voter that crashes just after the demotion of the other one is elected again', 'operator', 795656934],
 ] as const)('%s', (_, campaign, seed) => {
   expect(CAMPAIGNS[campaign](seed, 0).findings).toEqual([]);
 });

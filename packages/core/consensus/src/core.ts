@@ -209,6 +209,12 @@ export function advanceCommit(core: Core, index: number): void {
   core.commitStalledSinceMs = index < core.log.lastIndex ? core.nowMs : undefined;
 }
 
+/** Advances the commit index to an entry that another member knows to be committed, if this one has it. */
+export function learnCommit(core: Core, index: number, term: number): void {
+  // By the Log Matching Property, equal terms at an index imply equal logs up to it (Raft thesis §3.5).
+  if (index > core.commitIndex && core.log.termAt(index) === term) advanceCommit(core, index);
+}
+
 /**
  * Length of a candidate's turn, as a fraction of the election timeout: how long a member prefers the candidate to which
  * it granted a pre-vote. The turn must cover two disk writes of the vote and the first heartbeat. A larger value delays

@@ -5,13 +5,14 @@ import {
   emit,
   isVoter,
   isWitness,
+  learnCommit,
   resetElectionDeadline,
   scheduleElectionRetry,
   setLeader,
   setRole,
   turnMs,
 } from './core.ts';
-import { mayCampaign, otherVoters, quorumTally } from './joint-quorum.ts';
+import { mayCampaign, otherVoters, previousVoters, quorumTally } from './joint-quorum.ts';
 import { becomeLeader } from './leadership.ts';
 import type { PreVoteReply, PreVoteRequest, TimeoutNow, VoteReply, VoteRequest } from './message.ts';
 import type { VoteRefusal } from './outputs.ts';
@@ -183,6 +184,9 @@ export function onPreVoteRequest(core: Core, from: string, message: PreVoteReque
     term: granted ? message.term : core.term,
     granted,
     waitMs: inLease ? Math.max(1, until - core.nowMs) : turnInMs,
+    ...(refusal === 'older-log' && {
+      committed: { index: core.commitIndex, term: core.log.termAt(core.commitIndex) ?? 0 },
+    }),
   };
   emit(core, from, reply);
   if (!granted) return;
@@ -201,7 +205,12 @@ export function onPreVoteReply(core: Core, from: string, message: PreVoteReply):
     const retryMs = core.nowMs + message.waitMs + core.random() * core.options.suspicionSpreadMs;
     core.electionDeadlineMs = Math.min(core.electionDeadlineMs, retryMs);
   }
-  countPreVotes(core);
+  // A demoted voter with a longer log neither grants its vote nor campaigns. Its vote is needed only until the demotion
+  // is known to be committed, which a crash may have made this member forget.
+  const committed = previousVoters(core) && message.committed;
+  if (committed) learnCommit(core, committed.index, committed.term);
+  if (committed && !mayCampaign(core)) setRole(core, 'follower');
+  else countPreVotes(core);
 }
 
 export function onVoteRequest(core: Core, from: string, message: VoteRequest): void {

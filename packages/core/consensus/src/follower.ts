@@ -1,5 +1,5 @@
 import { assert } from '@holdfast/ports';
-import { advanceCommit, announceMembers, appendEntry, type Core, emit } from './core.ts';
+import { advanceCommit, announceMembers, appendEntry, type Core, emit, learnCommit } from './core.ts';
 import { noteLeaderContact } from './election.ts';
 import { isDiskHung } from './hung-disk.ts';
 import type { AppendRequest, CommitNotice, Heartbeat, HeartbeatReply } from './message.ts';
@@ -85,9 +85,4 @@ export function onCommitNotice(core: Core, from: string, message: CommitNotice):
   learnCommit(core, index, term);
   // A notice can overtake its entry on another link. Unless it is kept, the entry waits for the next heartbeat.
   if (index > Math.max(core.commitIndex, core.earlyCommit?.index ?? 0)) core.earlyCommit = { index, term };
-}
-
-function learnCommit(core: Core, index: number, term: number): void {
-  // By the Log Matching Property, equal terms at an index imply equal logs up to it (Raft thesis §3.5).
-  if (index > core.commitIndex && core.log.termAt(index) === term) advanceCommit(core, index);
 }

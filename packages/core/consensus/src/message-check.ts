@@ -65,7 +65,12 @@ const snapshotPart = where(
 
 const message = byField('type', {
   'pre-vote': lenient({ term, lastIndex: count, lastTerm: count, witness: flag }),
-  'pre-vote-reply': lenient({ term, granted: flag, waitMs: number }),
+  'pre-vote-reply': lenient({
+    term,
+    granted: flag,
+    waitMs: number,
+    committed: optional(lenient({ index: count, term })),
+  }),
   vote: lenient({ term, lastIndex: count, lastTerm: count, transfer: flag }),
   'vote-reply': lenient({ term, granted: flag, early: optional(oneOf(true)) }),
   append,

@@ -18,6 +18,8 @@ export interface PreVoteReply {
   readonly granted: boolean;
   /** Milliseconds to wait, if refused because of a leader lease or a preferred candidate; otherwise 0. */
   readonly waitMs: number;
+  /** In a refusal because of an older log: the responder's last committed entry. */
+  readonly committed?: { readonly index: number; readonly term: number };
 }
 
 /** Raft's RequestVote, sent by a candidate that has entered `term`. */
