@@ -10,6 +10,11 @@ test.each([
   ['a full disk does not keep a floating IP on two nodes that have restarted', 'faults', 282301700],
   ['a standby stops what depends on a group with a dead and an unstoppable member', 'stacks', 795656770],
   ['a voter that crashes just after the demotion of the other one is elected again', 'operator', 795656934],
+  [
+    'a service starts beside an instance with a broken agent if the other nodes are full',
+    'stacks',
+    795657228,
+  ],
 ] as const)('%s', (_, campaign, seed) => {
   expect(CAMPAIGNS[campaign](seed, 0).findings).toEqual([]);
 });

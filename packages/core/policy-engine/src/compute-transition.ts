@@ -25,6 +25,7 @@ import { applyHealth } from './node-criteria/health.ts';
 import { banUnreadyNodes } from './node-criteria/readiness-bans.ts';
 import { applyObstacles, hasObstacles } from './obstacles/apply-obstacles.ts';
 import { Dependencies } from './obstacles/dependencies.ts';
+import { banUnknownPrimaries } from './obstacles/fixed-partners.ts';
 import { fenceStuck, stuckWithoutTicket } from './obstacles/lost-tickets.ts';
 import { hasCompetition, unplaceWaitingCompetitors } from './obstacles/waiting-competitors.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
@@ -81,7 +82,7 @@ function computePacked(
 
 /** What earlier runs of the engine on the same input have found. */
 interface Corrections {
-  /** The keys of the bans for crash loops and unfenceable nodes that would cost a service. */
+  /** The keys of the bans for crash loops, unfenceable nodes and broken agents that would cost a service. */
   readonly lifted: ReadonlySet<string>;
   /** The ids of the instances whose nodes are fenced, because a ticket cannot be given up otherwise. */
   readonly stuck?: ReadonlySet<string>;
@@ -136,7 +137,7 @@ function computeOnce(input: ClusterInformation, options: ComputeOptions, correct
   const unready = banUnreadyNodes(state, lifted, options.needsReadyNodes === true);
   const loops = banCrashLoops(state, lifted);
   state.avoided = loops.filter(({ instances }) => instances.length > 0);
-  const bans = [...unready, ...loops];
+  const bans = [...unready, ...loops, ...(dependencies ? banUnknownPrimaries(state, lifted) : [])];
   handleConfigurationChanges(state);
   // Pacemaker stops a healthy resource for a move even if the start must wait for fencing; Holdfast defers the stop.
   const healthy = state.pacemakerCompatible ? undefined : healthyInstances(state);

@@ -1,4 +1,5 @@
 import { addScores, INFINITY_SCORE } from '@holdfast/model';
+import type { CrashLoopBan } from '../node-criteria/crash-loop-bans.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Colocation } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
@@ -16,11 +17,27 @@ import { mayRunOn, promotedLocationScores } from './services.ts';
  */
 
 export function followFixedPartners(state: ClusterState): void {
-  for (const colocation of state.colocations) {
-    if (Math.abs(colocation.score) < INFINITY_SCORE) continue;
-    followDependent(state, colocation);
-    if (colocation.score > 0) avoidUnknownPrimaries(state, colocation);
+  for (const colocation of state.colocations)
+    if (Math.abs(colocation.score) >= INFINITY_SCORE) followDependent(state, colocation);
+}
+
+/**
+ * An instance whose agent cannot run may have died unnoticed, so a dependent starts beside another one if it can.
+ * Applies these bans except for those with a key in `lifted`, and returns them.
+ */
+export function banUnknownPrimaries(state: ClusterState, lifted: ReadonlySet<string>): CrashLoopBan[] {
+  const bans: CrashLoopBan[] = [];
+  for (const colocation of state.colocations.filter(({ score }) => score >= INFINITY_SCORE)) {
+    const { dependent, dependentRole, primary } = colocation;
+    const subject = `${dependent.id} beside ${primary.id}`;
+    for (const node of nodesToAvoid(state, colocation)) {
+      const key = `${subject} ${node.name}`;
+      if (lifted.has(key)) continue;
+      ban(state, dependent, dependentRole, [node], `the agent of ${primary.id} cannot run on the node`);
+      bans.push({ key, subject, instances: [], id: dependent.id, node, isOld: false });
+    }
   }
+  return bans;
 }
 
 function followDependent(state: ClusterState, colocation: Colocation): void {
@@ -66,23 +83,18 @@ function mayServeOn(primary: ResourceInstance, node: NodeInstance, role: Role): 
   );
 }
 
-/** An instance whose agent cannot run may have died unnoticed, so a dependent starts beside another one if it can. */
-function avoidUnknownPrimaries(state: ClusterState, colocation: Colocation): void {
-  const { dependent, dependentRole, primary, primaryRole } = colocation;
-  if (!primary.isClone || dependent.top(true).isCollective) return;
+function nodesToAvoid(state: ClusterState, { dependent, primary, primaryRole }: Colocation): NodeInstance[] {
+  if (!primary.isClone || dependent.top(true).isCollective) return [];
   const unknown = primary
     .primitives()
     .flatMap(({ hasBrokenAgent, runningOn }) => (hasBrokenAgent ? runningOn : []));
-  if (unknown.length === 0) return;
+  if (unknown.length === 0) return [];
   const isAlternative = (node: NodeInstance) =>
     !unknown.includes(node) &&
     worksOn(primary, node, primaryRole) &&
     dependent.primitives().every((instance) => mayRunOn({ instance, isRole: false }, node));
-  if (!state.nodes.some(isAlternative)) return;
-  const nodes = unknown.filter(
-    (node) => !dependent.primitives().some(({ runningOn }) => runningOn.includes(node)),
-  );
-  ban(state, dependent, dependentRole, nodes, `the agent of ${primary.id} cannot run on the node`);
+  if (!state.nodes.some(isAlternative)) return [];
+  return unknown.filter((node) => !dependent.primitives().some(({ runningOn }) => runningOn.includes(node)));
 }
 
 function worksOn(resource: ResourceInstance, node: NodeInstance, wanted: Role = Role.unknown): boolean {
