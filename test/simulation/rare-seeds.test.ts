@@ -15,6 +15,7 @@ test.each([
     'stacks',
     795657228,
   ],
+  ['a primary stays in spite of standby for a dependent that cannot leave', 'stacks', 556946618],
 ] as const)('%s', (_, campaign, seed) => {
   expect(CAMPAIGNS[campaign](seed, 0).findings).toEqual([]);
 });

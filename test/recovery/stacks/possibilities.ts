@@ -80,7 +80,11 @@ export class Possibilities {
     const hasStuckProvider = this.chainOf(instance.id).some((id) =>
       this.#facts.stuck.has({ ...instance, id }),
     );
-    return hasStuckProvider || site.some((each) => this.#running.has(each) && this.#isPinned(each));
+    if (hasStuckProvider || site.some((each) => this.#running.has(each) && this.#isPinned(each))) return true;
+    // A dependent that must stay on this node could not start here again, if its provider made it stop.
+    return this.#running
+      .on(instance.node)
+      .some((each) => this.#mustStopBefore(each, instance) && this.mayIgnoreStandby(each));
   }
 
   /** Returns a dependent that may be running, and that nothing can stop before this instance (S7). */
