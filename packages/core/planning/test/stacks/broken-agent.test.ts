@@ -225,3 +225,15 @@ describe('a guest that was migrated to a node with a broken agent', () => {
     expect(afterRestartOf(['n1', 'n2', 'n3'], false).where('vm')).toEqual(['n2']);
   });
 });
+
+test('a group with a broken agent draws no service that avoids the same rival', () => {
+  const cluster = new StackCluster(`${['web', 'rival', 'disk', 'db'].map((id) => monitored(id)).join('\n')}
+group shop disk db meta priority=1
+colocation web-apart -inf: rival web
+colocation shop-apart -inf: shop rival
+location home web 100: n3`);
+  expect(cluster.where('disk')).toEqual(['n2']);
+  cluster.brokenAgents.add('n2 disk');
+  cluster.run(3000);
+  expect(cluster.takeInterruptions()).toEqual([]);
+});

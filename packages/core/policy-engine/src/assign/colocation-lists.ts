@@ -131,6 +131,7 @@ export function hasInfluence(
 ): boolean {
   const { dependent } = colocation;
   if ((dependent.isLost || dependent.obstacle !== undefined) && !dependent.isCollective) return false;
+  if (dependent.isGroup && dependent.children.some(({ obstacle }) => obstacle !== undefined)) return false;
   if (dependent.drawsInVain) return false;
   if (
     dependent.allowRemoteRemotes &&
