@@ -110,11 +110,12 @@ export function databaseHealth(
     if (!record) continue;
     const loss = acceptedLoss(parameter('synchronous'), parameter('maximum_lag_on_failover'));
     // A standby site has no primary that its instances could follow.
-    for (const report of reports.some(({ role }) => role === 'primary') ? reports : []) {
-      const { node } = report;
-      const isStarted = resource.nodes.includes(node) && !database.unmonitored.includes(node);
+    for (const node of reports.some(({ role }) => role === 'primary') ? resource.nodes : []) {
+      const isMonitored =
+        state.members.get(node)?.status === 'admitted' && !maintenanceScope.coversNode(node);
       const isExplained = warnings.some((each) => each.resources.includes(id) && each.nodes.includes(node));
-      const progress = isStarted && !isExplained ? joiningText(report, record, !loss) : undefined;
+      const report = reports.find((each) => each.node === node) ?? { node, role: 'stopped' };
+      const progress = isMonitored && !isExplained ? joiningText(report, record, !loss) : undefined;
       if (progress !== undefined) warn(id, progress, node, 'REPLICA_JOINING');
     }
     const choice = choiceWithoutPrimary(record, database.reliable, wallMs, loss);
@@ -143,11 +144,11 @@ export function databaseHealth(
 
 /** Describes an instance that counts as running, but protects nothing yet. */
 function joiningText(
-  { node, role, neverPromoted }: CopyReport,
+  { node, role, neverPromoted }: Pick<CopyReport, 'node' | 'role' | 'neverPromoted'>,
   { primary, acknowledgement }: ReplicationRecord,
   isSynchronous: boolean,
 ): string | undefined {
-  if (node === primary || role === 'primary') return undefined;
+  if (node === primary) return undefined;
   if (role !== 'replica') return 'it is not replicating yet';
   const isAwaited = acknowledgement.count > 0 && acknowledgement.among.includes(node);
   return isSynchronous && !neverPromoted && !isAwaited ? 'commits do not wait for it yet' : undefined;

@@ -21,7 +21,7 @@ const record = {
 
 /** Evaluates a primary on n1 and replicas on n2 and n3, whose healthy reports are overridden by `changes`. */
 function health(
-  changes: Record<string, Partial<CopyReport>>,
+  changes: Record<string, Partial<CopyReport> | null>,
   params = '',
   inMaintenance = '',
   damage = (text: string) => text,
@@ -42,6 +42,7 @@ function health(
   };
   const maintenanceScope = { coversNode: (node: string) => node === inMaintenance };
   const current = (node: string) => {
+    if (changes[node] === null) return { attributes: {} };
     const report: CopyReport = {
       node,
       role: node === 'n1' ? 'primary' : 'replica',
@@ -118,6 +119,15 @@ describe('rule 23: the status promises a database failover only if the agents wo
     ]);
     expect(health({ n3: { neverPromoted: true } }, '', '', () => one).warnings).toEqual([]);
     expect(health({}, 'params synchronous=off', '', () => alone).warnings).toEqual([]);
+  });
+
+  test.each([
+    ['has not reported', null],
+    ['has last reported as the primary', { role: 'primary' }],
+  ] as const)('a running instance that %s is named, except in maintenance', (_, n2) => {
+    const joining = expect.stringContaining('on n2: it is not replicating yet.');
+    expect(health({ n2 }).warnings).toEqual([joining]);
+    expect(health({ n2 }, '', 'n2').warnings).toEqual([]);
   });
 
   test('healthy replicas make every node safe to lose', () => {
