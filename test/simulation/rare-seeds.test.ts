@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { CAMPAIGNS } from './campaigns.ts';
+import { expectNoSurprise } from './expect-no-surprise.ts';
 
 test.each([
   ['a stop by hand just before the first monitor costs no node', 'operator', 962470162],
@@ -18,4 +19,8 @@ test.each([
   ['a primary stays in spite of standby for a dependent that cannot leave', 'stacks', 556946618],
 ] as const)('%s', (_, campaign, seed) => {
   expect(CAMPAIGNS[campaign](seed, 0).findings).toEqual([]);
+});
+
+test('an edit that clears the failure of a crashed resource lets no dependent start before the recovery', () => {
+  expectNoSurprise('activity/group/crash/own-timeout/early', '--seed', '1');
 });

@@ -299,7 +299,7 @@ export class OperationExecutor {
         return;
       case 'clear_failcount': {
         const slot = this.slots.get(resource.id);
-        if (slot?.hasFailedMonitor) slot.wasCleared = true;
+        if (slot?.hasFailedMonitor) slot.clearance = 'pending';
         this.slots.cleanup(resource.id);
         this.#recurring.schedule(nowMs);
         this.intake.reportJobResult(command, 'done', OCF.ok, null);
@@ -609,7 +609,7 @@ export class OperationExecutor {
     )
       return;
     const failed = hasFailed(result.opStatus, result.rcCode, job.targetRc);
-    if (!failed) slot.wasCleared = false;
+    slot.endClearance(failed);
     // A failure has a record of its own, and would leave that of the replaced monitor, with its outdated definition.
     if (recurring && failed && awaitsFirstResult(job, recurring))
       slot.history.forgetRecurring(job.operation, job.intervalMs);

@@ -122,8 +122,11 @@ export class ResourceSlot {
   isStoppedByHand = false;
   /** Whether a monitor has failed, and the leader may not have known that when it planned its next command. */
   hasNewFailure = false;
-  /** Whether a transition has cleared the failure of a monitor, and no operation has succeeded since. */
-  wasCleared = false;
+  /**
+   * Set from when a transition clears the failure of a monitor until an operation succeeds. While it is `pending`, the
+   * failure stays in the history, because the instance would otherwise count as healthy without any evidence.
+   */
+  clearance: 'pending' | 'done' | undefined;
   /** Whether an earlier incarnation left the instance, and this one has no result for it yet. */
   isInherited = false;
   /** Whether the instance found here had another resource name and has stopped. A running monitor is then void. */
@@ -227,13 +230,19 @@ export class ResourceSlot {
     }
     const { options, privateCounts } = this.instance;
     const copy = { ...(options && { options }), ...(privateCounts && { privateCounts }) };
-    const failsAgain = this.wasCleared && this.hasFailedMonitor;
+    const failsAgain = this.clearance === 'pending' || (this.clearance === 'done' && this.hasFailedMonitor);
     return {
       ...history,
       copy,
       ...(this.hasUnmonitoredExit && { exited: true }),
       ...(failsAgain && { failsAgain }),
     };
+  }
+
+  /** Lets a new result take the place of a failure that a transition has cleared. */
+  endClearance(isFailure: boolean): void {
+    if (this.clearance === 'pending') this.history.forgetFailures();
+    this.clearance = isFailure && this.clearance ? 'done' : undefined;
   }
 
   /**

@@ -149,7 +149,7 @@ export class ResourceSlots {
       slot.rerunFailedMonitors();
       if (slot.history.forgetCheckedMigration()) changes.changed(slot.id);
       if (!slot.history.hasFailure) continue;
-      slot.history.forgetFailures();
+      if (slot.clearance !== 'pending') slot.history.forgetFailures();
       changes.changed(slot.id);
     }
   }
