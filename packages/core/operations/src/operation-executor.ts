@@ -181,6 +181,7 @@ export class OperationExecutor {
   #recordFailure(slot: ResourceSlot, by: string, wallMs: number): ReturnType<typeof declaredFailure> {
     const wallSeconds = Math.floor(wallMs / 1000);
     const failure = declaredFailure(slot, this.#facts.name, ++this.lastCallId, wallSeconds, by);
+    slot.endClearance(true);
     slot.history.record(failure.executed, failure.result, wallSeconds);
     this.changes.changed(slot.id);
     this.changes.unsolicited = true;
@@ -299,7 +300,7 @@ export class OperationExecutor {
         return;
       case 'clear_failcount': {
         const slot = this.slots.get(resource.id);
-        if (slot?.hasFailedMonitor) slot.clearance = 'pending';
+        if (slot?.hasFailedMonitor || slot?.history.isDemotedAfterFailure) slot.clearance = 'pending';
         this.slots.cleanup(resource.id);
         this.#recurring.schedule(nowMs);
         this.intake.reportJobResult(command, 'done', OCF.ok, null);
@@ -609,7 +610,8 @@ export class OperationExecutor {
     )
       return;
     const failed = hasFailed(result.opStatus, result.rcCode, job.targetRc);
-    slot.endClearance(failed);
+    // A demotion proves no recovery. The end of a failure may permit what the present transition has left out.
+    if ((failed || job.operation !== 'demote') && slot.endClearance(failed)) this.changes.unsolicited = true;
     // A failure has a record of its own, and would leave that of the replaced monitor, with its outdated definition.
     if (recurring && failed && awaitsFirstResult(job, recurring))
       slot.history.forgetRecurring(job.operation, job.intervalMs);

@@ -206,6 +206,13 @@ export class OperationHistory {
     return this.#records.get(`${this.resource.id}_last_failure_0`);
   }
 
+  /** Whether nothing but a demotion has followed the failure of a monitor. */
+  get isDemotedAfterFailure(): boolean {
+    const { callId = 0, intervalMs = 0 } = this.lastFailure ?? {};
+    const later = [...this.#records.values()].filter((each) => each.callId > callId);
+    return intervalMs > 0 && later.length === 1 && later[0]?.operation === 'demote';
+  }
+
   get hasFailure(): boolean {
     return this.lastFailure !== undefined;
   }

@@ -239,10 +239,12 @@ export class ResourceSlot {
     };
   }
 
-  /** Lets a new result take the place of a failure that a transition has cleared. */
-  endClearance(isFailure: boolean): void {
-    if (this.clearance === 'pending') this.history.forgetFailures();
+  /** Lets a new result take the place of a failure that a transition has cleared. Returns true if there was one. */
+  endClearance(isFailure: boolean): boolean {
+    const isPending = this.clearance === 'pending';
+    if (isPending) this.history.forgetFailures();
     this.clearance = isFailure && this.clearance ? 'done' : undefined;
+    return isPending;
   }
 
   /**

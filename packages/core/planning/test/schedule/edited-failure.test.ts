@@ -1,4 +1,4 @@
-import { monitored, StackCluster } from '@holdfast/in-memory-cluster';
+import { monitored, replicatedDatabase, StackCluster } from '@holdfast/in-memory-cluster';
 import { describe, expect, test } from 'vitest';
 
 function site(disk = ''): StackCluster {
@@ -30,4 +30,37 @@ describe('the edit of a resource whose monitor goes on failing causes only a few
     expect(editAfterCrash(cluster, 'on-fail=ignore timeout=30s')).toBeLessThan(5);
     expect(cluster.takeOperations()).toEqual([]);
   });
+});
+
+describe('an edit during a recovery', () => {
+  test('lets a group start again that the failure has stopped', () => {
+    const members = `${monitored('disk', 'on-fail=stop')}\n${monitored('app')}\n${monitored('web')}`;
+    const cluster = new StackCluster(`${members}\ngroup site disk app web`, ['n1']);
+    cluster.slow.set('n1 stop web', 3000).set('n1 stop app', 1000);
+    cluster.crash('n1', 'disk');
+    cluster.run(1500);
+    cluster.slow.set('n1 monitor disk', 15_000);
+    cluster.load(monitored('disk', 'on-fail=stop params size=2'), 5000);
+    cluster.slow.clear();
+    expect(cluster.run(30_000, () => cluster.where('web').length === 1)).toBe(true);
+  });
+
+  test.each(['stop address', 'demote db'])(
+    'does not end that of a primary after its demotion (%s)',
+    (slow) => {
+      const cluster = new StackCluster(replicatedDatabase('notify=false'), ['n1']);
+      const { onRun } = cluster;
+      const operations: string[] = [];
+      cluster.onRun = (host, run) => {
+        onRun(host, run);
+        if (run.resource === 'db' && run.operation !== 'monitor') operations.push(run.operation);
+      };
+      cluster.slow.set(`n1 ${slow}`, 3000);
+      cluster.crash('n1', 'db');
+      cluster.run(1500);
+      cluster.slow.set('n1 monitor db', 4000);
+      cluster.load(monitored('db', 'op monitor interval=900ms role=Promoted timeout=30s'), 30_000);
+      expect(operations).toEqual(['demote', 'stop', 'start', 'promote']);
+    },
+  );
 });
