@@ -610,8 +610,8 @@ export class OperationExecutor {
     )
       return;
     const failed = hasFailed(result.opStatus, result.rcCode, job.targetRc);
-    // A demotion proves no recovery. The end of a failure may permit what the present transition has left out.
-    if ((failed || job.operation !== 'demote') && slot.endClearance(failed)) this.changes.unsolicited = true;
+    // The end of a failure may permit what the present transition has left out.
+    if ((failed || slot.provesRecovery(job)) && slot.endClearance(failed)) this.changes.unsolicited = true;
     // A failure has a record of its own, and would leave that of the replaced monitor, with its outdated definition.
     if (recurring && failed && awaitsFirstResult(job, recurring))
       slot.history.forgetRecurring(job.operation, job.intervalMs);

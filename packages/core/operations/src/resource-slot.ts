@@ -247,6 +247,15 @@ export class ResourceSlot {
     return isPending;
   }
 
+  /** Returns true if a job's success shows that the instance works. One monitor may check less than another. */
+  provesRecovery(job: Job): boolean {
+    if (job.operation !== 'monitor') return job.operation !== 'demote';
+    return [...this.recurring.values()].every(
+      (each) =>
+        each.job === job || (each.reported && each.reported !== NO_RESULT && !hasReportedFailure(each)),
+    );
+  }
+
   /**
    * After a cleanup, reruns failed monitors at once and makes them report their result. A monitor normally reports only
    * changes, so a resource that still fails would appear healthy.

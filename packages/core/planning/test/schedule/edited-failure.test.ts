@@ -45,6 +45,30 @@ describe('an edit during a recovery', () => {
     expect(cluster.run(30_000, () => cluster.where('web').length === 1)).toBe(true);
   });
 
+  test.each([1000, 2000])('waits for the slower of two failed monitors (interval %i)', (slowIntervalMs) => {
+    const disk = (timeout: string) => monitored('disk', `timeout=${timeout} op monitor interval=2s depth=10`);
+    const members = `${disk('20s')}\n${monitored('app')}\n${monitored('web')}`;
+    const cluster = new StackCluster(`${members}\ngroup site disk app web`, ['n1']);
+    const { onRun } = cluster;
+    let isDamaged = true;
+    const operations: string[] = [];
+    cluster.onRun = (host, run) => {
+      onRun(host, run);
+      if (run.operation !== 'monitor') operations.push(`${run.operation} ${run.resource}`);
+      if (run.resource !== 'disk') return;
+      isDamaged &&= run.operation !== 'stop';
+      cluster.faults.delete('n1 monitor disk');
+      cluster.slow.delete('n1 monitor disk');
+      if (!isDamaged) return;
+      if (!operations.includes('stop app')) cluster.faults.set('n1 monitor disk', 1);
+      else if (run.intervalMs === slowIntervalMs) cluster.slow.set('n1 monitor disk', 15_000);
+    };
+    cluster.slow.set('n1 stop web', 6000).set('n1 stop app', 2000);
+    cluster.run(4000);
+    cluster.load(disk('30s'), 15_000);
+    expect(operations).toEqual(['stop web', 'stop app', 'stop disk', 'start disk', 'start app', 'start web']);
+  });
+
   test.each(['stop address', 'demote db'])(
     'does not end that of a primary after its demotion (%s)',
     (slow) => {
