@@ -19,7 +19,7 @@ import { deferMovesUntilFenced, healthyInstances } from './graph/defer-moves-unt
 import { loopedMigrations } from './graph/looped-migrations.ts';
 import { createInternalConstraints } from './internal-constraints/internal-constraints.ts';
 import { applyNodeCriteria, banDelayedInstances } from './node-criteria/apply-node-criteria.ts';
-import { banCrashLoops, type CrashLoopBan } from './node-criteria/crash-loop-bans.ts';
+import { banCrashLoops } from './node-criteria/crash-loop-bans.ts';
 import { delayFailbacks } from './node-criteria/failback-delay.ts';
 import { applyHealth } from './node-criteria/health.ts';
 import { banUnreadyNodes } from './node-criteria/readiness-bans.ts';
@@ -34,6 +34,7 @@ import { costlyBans } from './review/costly-bans.ts';
 import { idleDependents, isCalmer, strandedInstances } from './review/wasted-capacity.ts';
 import type { ClusterState } from './state/cluster-state.ts';
 import { resourceParameters } from './steps/digests.ts';
+import type { LiftableBan } from './steps/locations.ts';
 import { unpackAbsentNodes } from './unpack/absent-nodes.ts';
 import { unpackInput } from './unpack/cluster.ts';
 import { unpackConstraints } from './unpack/constraints/constraints.ts';
@@ -98,7 +99,7 @@ interface Plan {
   readonly result: PolicyResult;
   readonly state: ClusterState;
   readonly corrections: Corrections;
-  readonly bans: readonly CrashLoopBan[];
+  readonly bans: readonly LiftableBan[];
 }
 
 function computeOnce(input: ClusterInformation, options: ComputeOptions, corrections: Corrections): Plan {

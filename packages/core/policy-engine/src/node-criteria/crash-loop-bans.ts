@@ -4,7 +4,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { failCount, hasFailures } from '../steps/fail-counts.ts';
-import { addLocation, adjustScore } from '../steps/locations.ts';
+import { addLocation, adjustScore, type LiftableBan } from '../steps/locations.ts';
 import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
 
 /*
@@ -14,19 +14,6 @@ import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
  * These bans are only preferences. `review/costly-bans.ts` lifts one if the plan without it runs more. A resource that
  * fails everywhere thus visits each node once, or twice if its runs are long, and is then restarted in place.
  */
-
-export interface CrashLoopBan {
-  readonly key: string;
-  /** What is kept off the node. The bans with one subject are lifted together. */
-  readonly subject: string;
-  /** The instances that the ban keeps off the node. It has none if it concerns a role or a dependent. */
-  readonly instances: readonly ResourceInstance[];
-  /** The history id of the resource that is in the crash loop. */
-  readonly id: string;
-  readonly node: NodeInstance;
-  /** Whether the loop precedes the present outage, so that the node deserves another try. */
-  readonly isOld: boolean;
-}
 
 /** Failures on different nodes belong to one outage if less than this lies between them. Seconds. */
 export const SAME_OUTAGE_SECONDS = 10;
@@ -50,13 +37,13 @@ export function returnKey(key: string): string {
 }
 
 /** Applies the bans for crash loops, except for those with a key in `lifted`. */
-export function banCrashLoops(state: ClusterState, lifted: ReadonlySet<string>): CrashLoopBan[] {
+export function banCrashLoops(state: ClusterState, lifted: ReadonlySet<string>): LiftableBan[] {
   const failing = state.nodes.filter(hasFailures);
   if (failing.length === 0) return [];
   const byHistory = Map.groupBy(state.allResources.filter(isWanted), ({ unique, id, configured }) =>
     unique ? id : configured.id,
   );
-  const bans: CrashLoopBan[] = [];
+  const bans: LiftableBan[] = [];
   for (const [id, instances] of byHistory)
     for (const { node, isOld } of loopsOf(state, instances[0] as ResourceInstance, id, failing))
       for (const { subject, leaves, apply, ...ban } of avoidances(state, id, instances, node)) {
@@ -97,7 +84,7 @@ function loopsOf(
   return loops.map(({ node, lastFailure }) => ({ node, isOld: lastFailure < outageSeconds }));
 }
 
-interface Avoidance extends Pick<CrashLoopBan, 'subject'>, Partial<Pick<CrashLoopBan, 'instances'>> {
+interface Avoidance extends Pick<LiftableBan, 'subject'>, Partial<Pick<LiftableBan, 'instances'>> {
   /** The resource that is banned. Absent if only a role is. */
   readonly leaves?: ResourceInstance;
   readonly apply: () => void;

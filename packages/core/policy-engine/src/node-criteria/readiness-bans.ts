@@ -4,10 +4,9 @@ import type { Colocation } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
-import { adjustScore } from '../steps/locations.ts';
+import { adjustScore, type LiftableBan } from '../steps/locations.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
-import type { CrashLoopBan } from './crash-loop-bans.ts';
 
 /*
  * What a node has found in its checks only breaks ties between nodes, so every score of the operator outweighs it.
@@ -29,10 +28,10 @@ export function banUnreadyNodes(
   state: ClusterState,
   lifted: ReadonlySet<string>,
   isBinding: boolean,
-): CrashLoopBan[] {
+): LiftableBan[] {
   const found = unreadyCandidates(state);
   const byTop = Map.groupBy(found, ({ resource }) => resource.top());
-  const bans: CrashLoopBan[] = [];
+  const bans: LiftableBan[] = [];
   for (const [top, findings] of byTop) {
     const family = familyOf(top);
     const doubted = new Set(family.flatMap((each) => byTop.get(each)?.map(({ node }) => node) ?? []));

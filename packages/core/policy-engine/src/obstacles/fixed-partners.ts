@@ -1,11 +1,10 @@
 import { addScores, INFINITY_SCORE } from '@holdfast/model';
-import type { CrashLoopBan } from '../node-criteria/crash-loop-bans.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Colocation } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
-import { addLocation, adjustScore } from '../steps/locations.ts';
+import { addLocation, adjustScore, type LiftableBan } from '../steps/locations.ts';
 import { DESCRIBED_SOURCE } from '../steps/obstacles.ts';
 import { promotionScore } from '../steps/promotion-score.ts';
 import { mayRunOn, promotedLocationScores } from './services.ts';
@@ -25,8 +24,8 @@ export function followFixedPartners(state: ClusterState): void {
  * An instance whose agent cannot run may have died unnoticed, so a dependent starts beside another one if it can.
  * Applies these bans except for those with a key in `lifted`, and returns them.
  */
-export function banUnknownPrimaries(state: ClusterState, lifted: ReadonlySet<string>): CrashLoopBan[] {
-  const bans: CrashLoopBan[] = [];
+export function banUnknownPrimaries(state: ClusterState, lifted: ReadonlySet<string>): LiftableBan[] {
+  const bans: LiftableBan[] = [];
   for (const colocation of state.colocations.filter(({ score }) => score >= INFINITY_SCORE)) {
     const { dependent, dependentRole, primary } = colocation;
     const subject = `${dependent.id} beside ${primary.id}`;

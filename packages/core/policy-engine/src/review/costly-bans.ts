@@ -1,5 +1,6 @@
-import { type CrashLoopBan, returnKey } from '../node-criteria/crash-loop-bans.ts';
+import { returnKey } from '../node-criteria/crash-loop-bans.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { LiftableBan } from '../steps/locations.ts';
 import { willBePromoted, willRun } from './outcome.ts';
 
 /** Beyond this number of subjects, the bans are lifted together. Each trial costs a run of the engine. */
@@ -7,7 +8,7 @@ const MAX_TRIALS = 8;
 
 interface Planned {
   readonly state: ClusterState;
-  readonly bans: readonly CrashLoopBan[];
+  readonly bans: readonly LiftableBan[];
 }
 
 /**
@@ -43,14 +44,14 @@ export function costlyBans(
  * Returns the trials that undo a move. A resource may have swapped places with another one, which then failed to start.
  * Its stickiness would keep it there even without the ban.
  */
-function returns(bans: readonly CrashLoopBan[]): string[][] {
+function returns(bans: readonly LiftableBan[]): string[][] {
   return bans
     .filter(({ instances: [first] }) => first !== undefined && !first.top().isCollective)
     .slice(0, MAX_TRIALS)
     .map(({ key }) => [key, returnKey(key)]);
 }
 
-function candidatesOf(bans: readonly CrashLoopBan[]): string[][] {
+function candidatesOf(bans: readonly LiftableBan[]): string[][] {
   const old = bans.filter(({ isOld }) => isOld);
   return (old.length > 0 && old.length < bans.length ? [old, bans] : [bans]).map((some) =>
     some.map(({ key }) => key),

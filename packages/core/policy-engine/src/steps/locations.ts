@@ -128,3 +128,17 @@ function applyToOwnScores(resource: ResourceInstance, location: Location, nodes:
     if ((table.discovery[index] as number) < location.discovery) table.discovery[index] = location.discovery;
   }
 }
+
+/** A ban that `review/costly-bans.ts` lifts if more resources run without it. */
+export interface LiftableBan {
+  readonly key: string;
+  /** What is kept off the node. The bans with one subject are lifted together. */
+  readonly subject: string;
+  /** The instances that the ban keeps off the node. It has none if it concerns a role or a dependent. */
+  readonly instances: readonly ResourceInstance[];
+  /** The history id of the resource that causes the ban. */
+  readonly id: string;
+  readonly node: NodeInstance;
+  /** Whether its cause precedes the present outage, so that the node deserves another try. */
+  readonly isOld: boolean;
+}
