@@ -238,3 +238,17 @@ test('a reload fails with its probe, which is no failure of the resource', () =>
   expect(act(cluster, 'n2 reload web')).toMatchObject({ rcCode: OCF.error });
   expect([cluster.takeOperations(), cluster.status().failures]).toEqual([[], []]);
 });
+
+test.each([
+  ['ocf:heartbeat:nginx', ['monitor', 'reload']],
+  ['ocf:holdfast:postgres', ['reload']],
+  ['systemd:nginx', ['reload']],
+])('a reload of %s runs %j, because a probe disturbs a unit or a database', (agent, expected) => {
+  const cluster = new StackCluster(`primitive web ${agent} op monitor interval=1h\n${on('n2')}`);
+  const [kind = '', provider = '', type] = agent.split(':');
+  const resource = { id: 'web', class: kind, ...(type ? { provider, type } : { type: provider }) };
+  const operations: string[] = [];
+  watchRuns(cluster, (_, { operation, resource }) => resource === 'web' && operations.push(operation));
+  expect(act(cluster, 'n2 reload web', { resource })).toMatchObject(DONE);
+  expect(operations).toEqual(expected);
+});

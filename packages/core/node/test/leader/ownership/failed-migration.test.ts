@@ -212,6 +212,26 @@ describe('after a failed migration', () => {
     expect(cluster.status().failures).toHaveLength(1);
   });
 
+  test('a source that shuts down waits for the probe on the target, also if it has once waited in vain', () => {
+    const cluster = new Guests(`${guest('vm')}\nlocation next vm 5: n2`);
+    cluster.failWith(['n2']);
+    cluster.slow.set('n2 monitor vm', 25_000);
+    cluster.feed(cluster.host('n3'), { kind: 'shutdown', timeoutMs: 60_000 });
+    expect(cluster.run(24_000, () => cluster.host('n3').node === null)).toBe(true);
+    cluster.slow.clear();
+    cluster.boot('n3');
+    cluster.run(30_000);
+    cluster.cleanUp();
+    cluster.load('location place vm inf: n3', 5000);
+    cluster.load('location place vm 10: n3', 1000);
+    expect(cluster.where('vm')).toEqual(['n3']);
+    cluster.calls.length = 0;
+    cluster.slow.set('n2 monitor vm', 3000);
+    cluster.stopDaemon('n3');
+    cluster.run(10_000);
+    expect([cluster.calls, cluster.where('vm')]).toEqual([['migrate_to@n3'], ['n2']]);
+  });
+
   test('a guest that has arrived is kept although migrate_from failed', () => {
     const cluster = new Guests();
     cluster.faults.set('n2 migrate_from vm', 1);
