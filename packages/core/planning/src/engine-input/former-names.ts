@@ -25,25 +25,9 @@ export function blockedByFormerNames(
   if (away.length === 0 && !isKept) return blocked;
   const keepsRunning = (node: string) =>
     away.some(({ name }) => name === node) || (isKept && state.members.get(node)?.status === 'admitted');
-  // Hundreds of deleted resources may share a key, so keep one record per configuration change, preferring a promoted
-  // one.
-  const byKey = new Map<string, Map<Retirement, OwnershipRecord>>();
-  for (const [{ keys, retirement }, held] of state.retired.held(state.ownershipRecords))
-    for (const ownershipRecord of held.filter(({ node }) => keepsRunning(node)))
-      for (const key of keys) {
-        const known = byKey.get(key) ?? new Map<Retirement, OwnershipRecord>();
-        if (!known.has(retirement) || ownershipSubject(ownershipRecord.instance).promotedRole)
-          known.set(retirement, ownershipRecord);
-        byKey.set(key, known);
-      }
-  for (const definition of byKey.size > 0 ? facts.definitions() : [])
-    for (const key of serviceKeys(state.configuration.configuration, definition.id))
-      for (const [retirement, { node, instance }] of byKey.get(key) ?? []) {
-        const { resource, promotedRole } = ownershipSubject(instance);
-        if (resource === definition.id || wasPeer(retirement, key, definition.id)) continue;
-        if (promotedRole || !facts.runsEverywhere(definition.id))
-          blocked.set(definition.id, { node, instance });
-      }
+  for (const [id, { node, instance }] of heldUnderFormerNames(state, facts, keepsRunning))
+    if (ownershipSubject(instance).promotedRole || !facts.runsEverywhere(id))
+      blocked.set(id, { node, instance });
   for (const { name } of away)
     for (const instance of state.ownershipRecords.heldAt(name)) {
       const { resource, promotedRole } = ownershipSubject(instance);
@@ -55,4 +39,30 @@ export function blockedByFormerNames(
         blocked.set(resource, { node: name, instance });
     }
   return blocked;
+}
+
+/** Yields the configured resources that the selected nodes may run under a former name, each with such an instance. */
+function* heldUnderFormerNames(
+  state: OwnedState,
+  facts: ConfigurationFacts,
+  isSelected: (node: string) => boolean,
+): Generator<[string, OwnershipRecord]> {
+  // Hundreds of deleted resources may share a key, so keep one record per configuration change, preferring a promoted
+  // one.
+  const byKey = new Map<string, Map<Retirement, OwnershipRecord>>();
+  for (const [{ keys, retirement }, held] of state.retired.held(state.ownershipRecords))
+    for (const ownershipRecord of held.filter(({ node }) => isSelected(node)))
+      for (const key of keys) {
+        const known = byKey.get(key) ?? new Map<Retirement, OwnershipRecord>();
+        if (!known.has(retirement) || ownershipSubject(ownershipRecord.instance).promotedRole)
+          known.set(retirement, ownershipRecord);
+        byKey.set(key, known);
+      }
+  for (const definition of byKey.size > 0 ? facts.definitions() : [])
+    for (const key of serviceKeys(state.configuration.configuration, definition.id))
+      for (const [retirement, held] of byKey.get(key) ?? []) {
+        const { resource } = ownershipSubject(held.instance);
+        if (resource !== definition.id && !wasPeer(retirement, key, definition.id))
+          yield [definition.id, held];
+      }
 }
