@@ -6,8 +6,8 @@ const VACANT_MS = 30_000;
 const OVERLAP_MS = 10_000;
 
 /**
- * L11: a service that prefers availability runs somewhere while a voter that knows it is up, and does not stay on two
- * nodes that are in contact. Checked each virtual second.
+ * L11: a service that prefers availability runs somewhere while a voter that knows it is up and is not shutting
+ * down. It does not stay on two nodes that are in contact. Checked each virtual second.
  */
 export function watchAvailability(world: World): void {
   const { queue, design, network, checkers } = world;
@@ -39,7 +39,7 @@ export function watchAvailability(world: World): void {
         (name) => !up.includes(name) && world.services.get(name)?.isActive('gate'),
       );
       if (holders.length === 0 && !(service === 'relay' && isStranded))
-        for (const name of voters)
+        for (const name of voters.filter((each) => !world.host(each).isShuttingDown))
           note(`${service} runs nowhere although ${name} is up`, life(name), VACANT_MS);
       for (const a of holders.filter((name) => voters.includes(name)))
         for (const b of holders.filter((name) => name !== a && up.includes(name)))

@@ -68,6 +68,8 @@ export class SimulatedHost {
   wallOffsetMs = 0;
   /** Incremented at each daemon start and exit, so that events for an earlier daemon can be discarded. */
   generation = 0;
+  /** Whether this daemon has been told to shut down. */
+  isShuttingDown = false;
   /** Incremented whenever the daemon starts, exits, is paused or resumes. */
   version = 0;
   /** The state that the checkers last saw in this incarnation, so that they process only changes. */
@@ -124,6 +126,7 @@ export class SimulatedHost {
     this.seen = nothingSeen();
     this.#clockSet = { atMs: this.#environment.queue.nowMs, localMs: FIRST_MS };
     this.paused = false;
+    this.isShuttingDown = false;
     this.#waiting = [];
     this.#writes = new WriteQueue(this.disk, this.#environment.random);
     this.#writing = false;
@@ -215,6 +218,7 @@ export class SimulatedHost {
 
   #step(input: NodeInput): void {
     if (!this.node) return;
+    this.isShuttingDown ||= input.kind === 'shutdown';
     if (input.kind === 'message') this.#environment.messageReceived(this, input);
     else this.#environment.inputReceived(input.kind, input.nowMs);
     this.#run(input);
