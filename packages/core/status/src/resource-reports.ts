@@ -12,6 +12,7 @@ import { bundleOfPart, type GraphAction, ownershipSubject, promotedOwnership } f
 import {
   blockedByFormerNames,
   heldBy,
+  heldUnderFormerNames,
   inertPrimitives,
   type PlannedRetry,
   type PolicyAnswer,
@@ -156,7 +157,12 @@ function unreportedInstances(
   const found = new Map<string, string[]>();
   for (const { name, status, incarnation } of state.members.values()) {
     const entry = status === 'admitted' ? reports.current(name, incarnation) : undefined;
-    for (const ownershipName of possiblyActiveOn(state, facts, name)) {
+    // Any other resource that an absent node may run under a former name is reported as blocked.
+    const isAbsent = status === 'left' || status === 'lost';
+    const renamed = (isAbsent ? [...heldUnderFormerNames(state, facts, (node) => node === name)] : [])
+      .map(([id]) => id)
+      .filter((id) => facts.runsEverywhere(id));
+    for (const ownershipName of [...possiblyActiveOn(state, facts, name), ...renamed]) {
       const { resource } = ownershipSubject(ownershipName);
       if (instances.get(resource)?.some(({ node }) => node === name)) continue;
       if (entry && assessOwnership(entry, ownershipName) === 'released') continue;

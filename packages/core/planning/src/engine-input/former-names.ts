@@ -42,7 +42,7 @@ export function blockedByFormerNames(
 }
 
 /** Yields the configured resources that the selected nodes may run under a former name, each with such an instance. */
-function* heldUnderFormerNames(
+export function* heldUnderFormerNames(
   state: OwnedState,
   facts: ConfigurationFacts,
   isSelected: (node: string) => boolean,

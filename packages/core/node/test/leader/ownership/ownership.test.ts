@@ -97,6 +97,19 @@ describe('a service that is renamed while the daemon of its node is stopped', ()
     });
   });
 
+  test('is not reported as stopped if it is a clone that runs on no other node', () => {
+    const cluster = leftInMaintenance(`${FENCING}\n${service('db')}\nclone dbs db`);
+    cluster.edit(rename('db', 'pg'));
+    cluster.load('location nowhere dbs rule -inf: #uname ne n3');
+    cluster.maintenance(false);
+    cluster.run(3000);
+    expect(cluster.resource('pg')).toMatchObject({ nodes: [], mayRunOn: ['n3'] });
+    cluster.boot('n3');
+    cluster.run(5000);
+    expect(cluster.resource('pg')?.nodes).toEqual(['n3']);
+    expect(cluster.resource('pg')?.mayRunOn).toBeUndefined();
+  });
+
   test('is reported under both names, and is restarted under the new one when the daemon returns', () => {
     const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
     cluster.edit(rename('db', 'pg'));
