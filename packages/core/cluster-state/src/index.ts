@@ -52,6 +52,7 @@ export {
   enabledDefinitions,
   mayBeOneService,
   serviceKeys,
+  strongKeys,
   withAgentOf,
 } from './replicated/service-identity.ts';
 export { isLockable, shutdownLocks } from './replicated/shutdown-locks.ts';

@@ -9,7 +9,7 @@ export {
 } from './answer/policy-answer.ts';
 export { heldBy } from './engine-input/absent-nodes.ts';
 export { assuming, neverJoined } from './engine-input/cluster-view.ts';
-export { blockedByFormerNames, heldUnderFormerNames } from './engine-input/former-names.ts';
+export { blockedByFormerNames, renamedClonesOn } from './engine-input/former-names.ts';
 export { asAdmitted, ownFenceBans, ownView, partOf } from './engine-input/own-view.ts';
 export { activeRetired } from './engine-input/removed-resources.ts';
 export { inertPrimitives } from './engine-input/without-unsupported.ts';

@@ -12,10 +12,10 @@ import { bundleOfPart, type GraphAction, ownershipSubject, promotedOwnership } f
 import {
   blockedByFormerNames,
   heldBy,
-  heldUnderFormerNames,
   inertPrimitives,
   type PlannedRetry,
   type PolicyAnswer,
+  renamedClonesOn,
 } from '@holdfast/planning';
 import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
 import type { FailureReport, LostService, ResourceReport } from '@holdfast/protocol';
@@ -157,11 +157,7 @@ function unreportedInstances(
   const found = new Map<string, string[]>();
   for (const { name, status, incarnation } of state.members.values()) {
     const entry = status === 'admitted' ? reports.current(name, incarnation) : undefined;
-    // Any other resource that an absent node may run under a former name is reported as blocked.
-    const isAbsent = status === 'left' || status === 'lost';
-    const renamed = (isAbsent ? [...heldUnderFormerNames(state, facts, (node) => node === name)] : [])
-      .map(([id]) => id)
-      .filter((id) => facts.runsEverywhere(id));
+    const renamed = status === 'left' || status === 'lost' ? renamedClonesOn(state, facts, name) : [];
     for (const ownershipName of [...possiblyActiveOn(state, facts, name), ...renamed]) {
       const { resource } = ownershipSubject(ownershipName);
       if (instances.get(resource)?.some(({ node }) => node === name)) continue;

@@ -3,6 +3,7 @@ import {
   type ReplicatedState,
   type Retirement,
   serviceKeys,
+  strongKeys,
   wasPeer,
 } from '@holdfast/cluster-state';
 import { type ConfigurationFacts, ownershipSubject } from '@holdfast/model';
@@ -25,7 +26,7 @@ export function blockedByFormerNames(
   if (away.length === 0 && !isKept) return blocked;
   const keepsRunning = (node: string) =>
     away.some(({ name }) => name === node) || (isKept && state.members.get(node)?.status === 'admitted');
-  for (const [id, { node, instance }] of heldUnderFormerNames(state, facts, keepsRunning))
+  for (const [id, { node, instance }] of heldUnderFormerNames(state, facts, keepsRunning, serviceKeys))
     if (ownershipSubject(instance).promotedRole || !facts.runsEverywhere(id))
       blocked.set(id, { node, instance });
   for (const { name } of away)
@@ -41,11 +42,21 @@ export function blockedByFormerNames(
   return blocked;
 }
 
+/** Returns the clones that may run on every node, and that this one may run under a former name. They are not blocked. */
+export function renamedClonesOn(state: OwnedState, facts: ConfigurationFacts, node: string): string[] {
+  if (!state.ownershipRecords.mayHold(node)) return [];
+  return heldUnderFormerNames(state, facts, (name) => name === node, strongKeys)
+    .map(([id]) => id)
+    .filter((id) => facts.runsEverywhere(id))
+    .toArray();
+}
+
 /** Yields the configured resources that the selected nodes may run under a former name, each with such an instance. */
-export function* heldUnderFormerNames(
+function* heldUnderFormerNames(
   state: OwnedState,
   facts: ConfigurationFacts,
   isSelected: (node: string) => boolean,
+  keysOf: typeof serviceKeys,
 ): Generator<[string, OwnershipRecord]> {
   // Hundreds of deleted resources may share a key, so keep one record per configuration change, preferring a promoted
   // one.
@@ -59,7 +70,7 @@ export function* heldUnderFormerNames(
         byKey.set(key, known);
       }
   for (const definition of byKey.size > 0 ? facts.definitions() : [])
-    for (const key of serviceKeys(state.configuration.configuration, definition.id))
+    for (const key of keysOf(state.configuration.configuration, definition.id))
       for (const [retirement, held] of byKey.get(key) ?? []) {
         const { resource } = ownershipSubject(held.instance);
         if (resource !== definition.id && !wasPeer(retirement, key, definition.id))

@@ -110,6 +110,16 @@ describe('a service that is renamed while the daemon of its node is stopped', ()
     expect(cluster.resource('pg')?.mayRunOn).toBeUndefined();
   });
 
+  test('is not mistaken for a new clone that only has the same agent', () => {
+    const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
+    cluster.edit(rename('db', 'pg'));
+    cluster.load(`${service('cache')}\nclone caches cache meta target-role=Stopped`);
+    cluster.maintenance(false);
+    cluster.run(3000);
+    expect(cluster.resource('cache')).toMatchObject({ role: 'Stopped' });
+    expect(cluster.resource('cache')?.mayRunOn).toBeUndefined();
+  });
+
   test('is reported under both names, and is restarted under the new one when the daemon returns', () => {
     const cluster = leftInMaintenance(`${FENCING}\n${FORMS.primitive}`);
     cluster.edit(rename('db', 'pg'));
