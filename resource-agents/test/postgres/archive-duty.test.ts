@@ -19,7 +19,7 @@ test.each([
   writeGap(pgdata, 1000);
   noteArchiveEnd(
     { parameters: { pgdata } } as Context,
-    { archiveMode: 'on', segment: 2 ** 24 } as ServerStatus,
+    { archiveMode: 'on', segment: '16777216' } as ServerStatus,
     primary as replication.CopyReport | undefined,
   );
   expect(readGap(pgdata)).toBe(expected);
