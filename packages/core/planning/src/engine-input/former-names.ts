@@ -42,7 +42,7 @@ export function blockedByFormerNames(
   return blocked;
 }
 
-/** Returns the clones that may run on every node, and that this one may run under a former name. They are not blocked. */
+/** Returns the unlimited clones that a node may run under a former name. Unlike other resources, they may start. */
 export function renamedClonesOn(state: OwnedState, facts: ConfigurationFacts, node: string): string[] {
   if (!state.ownershipRecords.mayHold(node)) return [];
   return heldUnderFormerNames(state, facts, (name) => name === node, strongKeys)
