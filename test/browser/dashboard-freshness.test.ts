@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

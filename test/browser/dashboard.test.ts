@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

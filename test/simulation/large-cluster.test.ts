@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 // @module-tag load
 
 import type { ApiResponse, MemberVoteAnswer } from '@holdfast/protocol';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { type FixedDesign, Scenario } from '@holdfast/simulator';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { warningsOf } from '@holdfast/protocol';
 import { type FixedDesign, Scenario } from '@holdfast/simulator';

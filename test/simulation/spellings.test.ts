@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, changeToJson, diffConfigurations } from '@holdfast/model';

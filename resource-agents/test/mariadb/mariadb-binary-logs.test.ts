@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';

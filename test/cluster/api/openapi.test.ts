@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { rmSync } from 'node:fs';
 import { request } from 'node:http';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 // @module-tag exclusive
 // The initialization of three MySQL servers and their clones occupy all CPUs.
 

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { chmodSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { randomBytes } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import { describe, expect, test } from 'vitest';
 import { pause, scaled, until } from '../../harness/timing.ts';

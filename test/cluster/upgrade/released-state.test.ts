@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 
 import type { ChildProcess } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

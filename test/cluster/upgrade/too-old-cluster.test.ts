@@ -1,4 +1,4 @@
-// @module-tag system
+// @module-tag soak
 // @module-tag exclusive
 // It builds a release.
 
